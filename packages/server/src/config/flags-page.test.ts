@@ -63,8 +63,8 @@ The file must be UTF-8, with LF or CRLF line ends, and without no-break spaces. 
 - A key from a merge key (\`<<\`) replaces one that precedes it, and is replaced by one that follows it.
 - \`ClientTLSInfo\` and \`PeerTLSInfo\` accept \`CRLFile\`, \`AllowedCN\` and \`AllowedHostname\`.
 
-etcd ignores a setting that is written with underscores, such as \`trusted_ca_file\`; Conclave refuses to start. Because \`force-new-cluster\` removes all other
-members, it is also refused with capitals or from a merge key.
+etcd ignores a setting that is written with underscores, such as \`trusted_ca_file\`; Conclave refuses to start. Because a mistake in them costs data,
+\`force-new-cluster\`, \`name\`, \`data-dir\` and \`wal-dir\` are also refused with capitals or from a merge key.
 
 ${(["Member", "Cluster", "Limits", "Logging and HTTP"] as const).map(tableOf).join("\n")}
 ## etcd flags that have no effect
