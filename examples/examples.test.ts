@@ -67,7 +67,12 @@ function suite(endpoints: () => readonly string[] | null): void {
   }, 120_000);
 
   test.concurrent("a holder that was paused for too long is refused by the resource and by the store", async () => {
-    const lines = await run("fenced-section", endpoints());
+    const lines = await run(
+      "fenced-section",
+      endpoints(),
+      node,
+      /^.*CONCLAVE_SESSION_LOST.*\n.*\n$/,
+    );
     const outcome = (start: string) => lines.find((line) => line.startsWith(start));
     expect(outcome("quick writes to the resource")).toMatch(/: accepted$/);
     expect(outcome("quick writes to the store")).toMatch(/: accepted$/);
