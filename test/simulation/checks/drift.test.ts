@@ -38,7 +38,8 @@ test.each([
       await holder.sdk.locks.acquire("job");
       cluster.network.cut(holder.processName, member.name);
       await waiter.sdk.locks.request("job", () => waiter.sdk.sleep("2s"));
-      await Promise.all([holder.close(), waiter.close()]);
+      await expect(holder.close()).rejects.toMatchObject({ code: "LOCK_LOST" });
+      await waiter.close();
     });
     expect(await cluster.run(60_000, live, () => client.isDone)).toBe(true);
     takeCoverage();

@@ -14,7 +14,7 @@ export interface Pod {
   isPaused: boolean;
   /** Whether its bodies fail, because it cannot reach the application's database. */
   isBroken: boolean;
-  /** Whether its bodies never return after their signal has aborted. */
+  /** Whether its bodies run for 29 s after their signal has aborted. Any longer would end `run`. */
   hangs: boolean;
 }
 
@@ -145,7 +145,7 @@ export class Fleet {
     }
     pod.working.delete(shard);
     if (!shard.signal.aborted) throw new Error("connection refused");
-    if (pod.hangs) await new Promise(() => {});
+    if (pod.hangs) await this.sim.sleep("29s");
   }
 }
 
