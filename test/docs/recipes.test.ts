@@ -115,17 +115,20 @@ test("names that are escaped as advised neither nest nor collide", () =>
     }
   }));
 
-test("a leader that logs its errors stands again", async () => {
-  const lead = await programOf("run-on-the-leader.md", "onError(error)", (source) =>
-    source.replace(/console\.log.*/, 'throw new Error("broken");'),
+test("a leader whose callback throws warns, and stands again", async () => {
+  const lead = await programOf("run-on-the-leader.md", "sending reminders", (source) =>
+    source.replace(/^closeOnSignals.*/m, "").replace(/console\.log.*/, "process.fail();"),
   );
-  using log = vi.spyOn(console, "error").mockReturnValue();
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const fail = vi.fn(() => {
+    throw new Error("broken");
+  });
   await simulate(ONE_MEMBER, async (sim) => {
-    await lead(sim.client(), {});
+    await lead(sim.client(), { fail });
     await sim.advance("10s");
   });
-  expect(log.mock.calls.length).toBeGreaterThan(2);
-  expect(log).toHaveBeenLastCalledWith(expect.any(String), new Error("broken"));
+  expect(fail.mock.calls.length).toBeGreaterThan(2);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("broken"), { code: "CONCLAVE_LEAD" });
 });
 
 test("the successor of a leader that follows a quiet prefix continues after a compaction", async () => {

@@ -124,7 +124,7 @@ test("why needs no more than the permission to read the keys below a name", asyn
 test("no list or message prints the control characters of a name or a label", async () => {
   const { client, conclave } = await start();
   const text = "x\x1b[2J\x9b\u202e\r";
-  await client.locks.acquire(`order/${text}`, { label: text });
+  const lock = await client.locks.acquire(`order/${text}`, { label: text });
   await client.kv.put(`order/${text}`, "value");
   await client.latch("warm", { count: 2 }).countDown({ by: text });
   await client.once("job", () => ({ at: text, host: text }));
@@ -143,6 +143,7 @@ test("no list or message prints the control characters of a name or a label", as
     expect(output + errors, words[0]).toContain("x\\u001b[2J\\u009b\\u202e");
     expect((output + errors).replaceAll("\n", "")).not.toMatch(/[\p{Cc}\p{Bidi_Control}]/u);
   }
+  await expect(lock.verify()).rejects.toMatchObject({ code: "LOCK_LOST" });
 });
 
 test("the advice for a bad endpoint suits the command line", async () => {
