@@ -362,7 +362,7 @@ export class Client implements AsyncDisposable {
   /**
    * Closes the client. Without a `grace`, every wait rejects with CLOSED, and so do loops over a
    * watch or a mirror's changes. The `signal` of every hold aborts at once. While a callback runs,
-   * `close` waits for it for up to 5 s. Then it releases what is held.
+   * `close` waits for it for up to 5 s. Then it releases what is held, unless one still runs.
    *
    * With a `grace`, the registrations drain, and two periods of at most that length follow:
    *
@@ -371,8 +371,8 @@ export class Client implements AsyncDisposable {
    * 2. The signals of lock callbacks and jobs abort too. Only a section that began in the first
    *    period gets further locks. Afterwards, `for await` loops end without an error.
    *
-   * A hold whose callback is still running then is not released, unless `grace` is 0. It is no
-   * longer renewed, and ends with its callback or with its lease.
+   * If a callback is still running then, no hold is released, unless `grace` is 0. The holds are no
+   * longer renewed, and end with the last callback or with their lease.
    * A second call waits for the first.
    * @throws RangeError for an invalid `grace`; LockLostError if a lock or term that the program has
    * not released was lost, and it has not seen that. The client is closed all the same

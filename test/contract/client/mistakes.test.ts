@@ -67,7 +67,7 @@ describeEachServer("mistakes that the SDK can see", (server) => {
     const output = await client.once("command", () => Buffer.of(7));
     expectTypeOf(output).toEqualTypeOf<{ type: "Buffer"; data: number[] }>();
     await expect(client.queue("files").add(Buffer.of(7))).rejects.toThrow(/cannot represent/);
-    const lossy = [new Map(), new Uint8Array(1), /a/, new Headers()];
+    const lossy = [new Map(), new Uint8Array(1), /a/, new Headers(), new Date(Number.NaN)];
     for (const [at, part] of lossy.entries())
       await expect(client.once(`lossy/${at}`, () => ({ part }))).rejects.toThrow(
         /cannot represent/,

@@ -664,11 +664,12 @@ test("a close keeps the locks around and inside a running callback, but no regis
       }),
     );
     await sim.sleep("1s");
-    await client.close();
-    await sim.sleep(200);
+    const closing = client.close();
+    await sim.sleep("1s");
+    expect(await other.kv.count("web/")).toBe(0);
+    await closing;
     const { held } = await other.locks.query();
     expect(held.map(({ name }) => name).sort()).toEqual(["around", "inner", "outer"]);
-    expect(await other.kv.count("web/")).toBe(0);
   }));
 
 test("by default, a shard does not move while its callback runs", () =>

@@ -104,9 +104,11 @@ function validated<T>(schema: StandardSchema<T>, pair: Encoded): T {
  * @throws TypeError if the value cannot be serialized
  */
 export function jsonOf(value: unknown, name = "value"): string {
-  return jsonText(value, name, (part) =>
-    typeof part === "bigint" ? { $bigint: String(part) } : losslessInJson(part),
-  );
+  return jsonText(value, name, (part, original) => {
+    if (typeof part === "bigint") return { $bigint: String(part) };
+    // A function may return the output of `execSync`, and `once` declares what that becomes.
+    return Buffer.isBuffer(original) ? part : losslessInJson(part, original);
+  });
 }
 
 function valueOfJson(text: string): unknown {

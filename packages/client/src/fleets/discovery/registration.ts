@@ -182,11 +182,12 @@ export class Registration implements AsyncDisposable {
 
   /** @internal Starts registering. `signal` closes the registration. */
   start(signal: AbortSignal | undefined): void {
-    const { closed, lifecycle, runtime } = this.#context;
+    const { lifecycle, runtime } = this.#context;
     this.#stops.push(
       lifecycle.onDrain(() => this.drain()), // The key also ends with its session.
       onAbort(signal, () => void this.close()),
-      onAbort(closed, () => void this.abandon()),
+      // A plain `close` may still wait for callbacks, but can serve no new ones.
+      onAbort(lifecycle.stages.signalOf("expired"), () => void this.abandon()),
     );
     void this.#writer.run(this.#reporter);
     if (this.#settings.health === null) return;

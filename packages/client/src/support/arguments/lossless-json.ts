@@ -3,10 +3,10 @@ import { shown } from "./arguments.ts";
 
 /**
  * Passes on a part of a value that is being serialized.
- * @param original the part before its `toJSON`. Default: whatever that method returns is accepted
+ * @param original the part before its `toJSON`
  * @throws TypeError if JSON would turn it into `null`, or into an object that is not like it
  */
-export function losslessInJson(part: unknown, original: unknown = part): unknown {
+export function losslessInJson(part: unknown, original: unknown): unknown {
   if (isLost(part) || ArrayBuffer.isView(original) || (types.isDate(original) && part === null))
     throw new TypeError(`it cannot represent ${shown(original)}`);
   return part;
