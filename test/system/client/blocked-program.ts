@@ -139,7 +139,7 @@ async function abandonJobs(): Promise<void> {
   await signalOf((body) => owners.push(client.queue("mails").work(body)));
   await signalOf((body) => owners.push(client.schedule("report", "* * * * * *", body)));
   for (const owner of owners) void owner.close();
-  await client.close();
+  await client.close({ grace: 0 }); // Otherwise the jobs keep their holds until the lease ends.
 }
 
 if (scenario === "abandon") await abandonJobs();

@@ -24,7 +24,7 @@ const keepalive = variant === "worker" ? "worker" : "main";
 const client = await connect(endpoint, { session: { ttl: "1m", keepalive } });
 
 async function isLostAfter(name: string, wallMs: number, uptimeMs: number): Promise<boolean> {
-  const lock = await client.locks.acquire(name, { timeout: "1m" });
+  await using lock = await client.locks.acquire(name, { timeout: "1m" });
   aheadMs.wall += wallMs;
   aheadMs.uptime += uptimeMs;
   await sleep(5);
