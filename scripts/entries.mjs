@@ -8,7 +8,10 @@ import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CommandFailed, main, readJson, root } from "./commands.mjs";
 
-/** The packages that are built. Only the root package is published, and it offers each as `conclave/NAME`. */
+/**
+ * The packages that are built. Only the root package is published, and it offers each as
+ * `conclave/NAME`.
+ */
 export const PUBLISHED = ["client", "server", "testing"];
 
 /** The file of an entry below `dist`, without its extension. @param {string} entry */
@@ -21,7 +24,8 @@ const targets = (file) => ({
 });
 
 /**
- * The entries of a package that are built, each with its source. An entry that is only a path is for this repository's tests.
+ * The entries of a package that are built, each with its source. An entry that is only a path is
+ * for this repository's tests.
  * @param {{ exports: Record<string, any> }} manifest
  * @returns {[entry: string, source: string][]}
  */
@@ -44,7 +48,8 @@ export function builtEntries(folder) {
 }
 
 /**
- * How one build imports an entry of another, whose name does not exist where `conclave` is installed.
+ * How one build imports an entry of another, whose name does not exist where `conclave` is
+ * installed.
  * @param {string} name such as `@conclave/client/simulation` @param {"js" | "cjs"} extension
  */
 export function siblingPathOf(name, extension) {

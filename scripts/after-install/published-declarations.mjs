@@ -73,7 +73,8 @@ export function restoreTypeExports(entry, bundle) {
 }
 
 /**
- * Makes declarations import the other packages by path, as their code does. tsup has no option for that.
+ * Makes declarations import the other packages by path, as their code does. tsup has no option for
+ * that.
  * @param {string} bundle
  */
 export function locateSiblings(bundle) {

@@ -203,7 +203,8 @@ export class Client implements AsyncDisposable {
    *
    * @returns the stored result, which is the same for every caller. Without a `codec` it is stored
    * as JSON, so that a `Date` comes back as a string
-   * @throws the error thrown by `body` in this call; ConclaveError ABORTED if `body` threw in another call,
+   * @throws the error thrown by `body` in this call; ConclaveError ABORTED if `body` threw in
+   *   another call,
    * or its result cannot be stored, such as a `Map`; DeadlockError; TIMEOUT, CANCELLED
    * @example
    * ```ts

@@ -2,7 +2,10 @@
 // @module-tag compatibility
 // @module-tag needs/processes
 
-/** Large requests, against a member with the default size limits. `test/system/overload` tests the limits that flags set. */
+/**
+ * Large requests, against a member with the default size limits. `test/system/overload` tests the
+ * limits that flags set.
+ */
 import { type Client, connect, op } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";

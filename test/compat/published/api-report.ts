@@ -1,4 +1,7 @@
-/** Prints the published declarations without comments, in an order that does not depend on the build. */
+/**
+ * Prints the published declarations without comments, in an order that does not depend on the
+ * build.
+ */
 import { dirname, join } from "node:path";
 import ts from "typescript";
 import { root } from "../../../scripts/commands.mjs";

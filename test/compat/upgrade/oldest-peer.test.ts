@@ -28,7 +28,9 @@ async function oldCluster(): Promise<ProcessCluster> {
   return cluster;
 }
 
-/** Does the step that the refusal names, and expects that the member has kept its ID and the key. */
+/**
+ * Does the step that the refusal names, and expects that the member has kept its ID and the key.
+ */
 async function expectUpgradable(cluster: ProcessCluster, name: string, id: bigint): Promise<void> {
   const member = cluster.reconfigure(name, { command: await commandOf(OLDEST) });
   await member.restart();

@@ -1,7 +1,9 @@
 // @module-tag locks
 // @module-tag needs/cpu
 
-/** Every way to hold, to lose and to end: a loss is an error exactly if the program has not seen it. */
+/**
+ * Every way to hold, to lose and to end: a loss is an error exactly if the program has not seen it.
+ */
 import { inspect } from "node:util";
 import {
   type Client,

@@ -63,7 +63,9 @@ export class ClientContext {
     return this.#closed.signal;
   }
 
-  /** Aborts when the sessions end. That is after {@link closed} if a callback outlasts the client. */
+  /**
+   * Aborts when the sessions end. That is after {@link closed} if a callback outlasts the client.
+   */
   get disconnected(): AbortSignal {
     return this.#disconnected.signal;
   }

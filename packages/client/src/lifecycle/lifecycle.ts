@@ -22,7 +22,8 @@
  *   it. Any other section that reaches the second period is longer than `grace`.
  * - A section is *refused* if the shutdown has rejected one of its waits, or stopped one of its
  *   inner holders. A job that is refused has skipped work, and does not count as done.
- * - A hold that a section acquires in the second period is not asked to stop: it is needed to finish.
+ * - A hold that a section acquires in the second period is not asked to stop: it is needed to
+ *   finish.
  *
  * A *part* of a client, such as the jobs of a framework, can pass through the stages before the rest.
  */

@@ -146,7 +146,9 @@ export async function failIfRefused<Result>(job: () => Result | Promise<Result>)
   return result;
 }
 
-/** Runs the work of a section, which can use the whole client during the first period, and ends it. */
+/**
+ * Runs the work of a section, which can use the whole client during the first period, and ends it.
+ */
 export async function runAsSection<Result>(
   section: Section,
   callback: () => Result | Promise<Result>,

@@ -2,7 +2,7 @@ import type { ByteString, Clock, StatusCode } from "@conclave/base";
 import type { Metadata } from "../http2/header-field.ts";
 import type { PeerAddress } from "../http2/link.ts";
 
-/** Who makes a call. The service sets these fields. */
+/** The identity of the caller. The service sets these fields. */
 export interface CallIdentity {
   /** The authenticated user. Initially empty. */
   user: ByteString;

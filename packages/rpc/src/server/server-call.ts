@@ -140,7 +140,9 @@ export abstract class ServerCall extends Stream implements Expiring {
   }
 }
 
-/** A unary call. The handler may keep it until it answers, even after it has left the connection. */
+/**
+ * A unary call. The handler may keep it until it answers, even after it has left the connection.
+ */
 export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCall {
   readonly #handler: UnaryHandler;
   cancelled = false;

@@ -139,7 +139,8 @@ test("a start that fails at the initial users creates no audit log", async () =>
   expect(await readdir(directory)).toEqual([]);
 });
 
-// grpc-go reports a status inside a message as an internal error, which etcd's client does not retry.
+// grpc-go reports a status inside a message as an internal error, which etcd's client does not
+// retry.
 test("a member that stops sends no status inside a response", async () => {
   const { server, call } = await runningMember();
   for (const key of "abcd") await call(KV.Put, { key: bytes(key), value: Buffer.alloc(1_000_000) });

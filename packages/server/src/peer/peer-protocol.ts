@@ -47,7 +47,10 @@ export const PeerPath = {
    * Unary, with the applied index of a member that applies nothing. OK: a new entry was applied.
    */
   probe: "/conclave.Peer/Probe",
-  /** Unary, with an empty request. Measures the round trip, and keeps idle connections busy. Returns the wall clock. */
+  /**
+   * Unary, with an empty request. Measures the round trip, and keeps idle connections busy. Returns
+   * the wall clock.
+   */
   ping: "/conclave.Peer/Ping",
 } as const;
 

@@ -212,7 +212,8 @@ export class Users {
 
   /**
    * Changes the given limits of a user; null removes one. etcd has no limits.
-   * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION if there is no such user, or it has the role root
+   * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION if there is no such user, or
+   *   it has the role root
    * @example
    * ```ts
    * // Requires a Conclave server.

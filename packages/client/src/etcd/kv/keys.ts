@@ -14,7 +14,8 @@ export type Bytes = string | Uint8Array;
 /**
  * Selects a key or a range of keys.
  * - A string that ends with `/`: all keys with that prefix.
- * - Any other string, or bytes: a single key. Calls for many keys, such as `getAll`, refuse this form.
+ * - Any other string, or bytes: a single key. Calls for many keys, such as `getAll`, refuse this
+ *   form.
  * - `{ key }` or `{ prefix }`: explicitly a single key or a prefix.
  * - `{ from, to }`: the keys in `[from, to)`. Without `to`, the range has no upper bound.
  *

@@ -136,7 +136,8 @@ export class Txn<
   /**
    * Executes the transaction. Read-only transactions are retried. A transaction that contains writes is never retried if it may already have
    * been applied.
-   * @throws TypeError if it is empty; ConclaveError, with the outcome `"unknown"` if the transaction
+   * @throws TypeError if it is empty; ConclaveError, with the outcome `"unknown"` if the
+   *   transaction
    * may have been applied
    */
   async commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {

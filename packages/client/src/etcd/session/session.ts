@@ -353,7 +353,10 @@ export class Session implements AsyncDisposable {
     }
   }
 
-  /** Stops renewing the lease, because the client has closed. Resolves when it is lost. @internal */
+  /**
+   * Stops renewing the lease, because the client has closed. Resolves when it is lost.
+   * @internal
+   */
   async runOut(): Promise<void> {
     if (this.#phase.kind !== "live") return await this.end("shutdown");
     this.#isRunningOut = true;

@@ -1,4 +1,7 @@
-/** The keep-alive worker: renews leases on its own connection while the main thread sends heartbeats. */
+/**
+ * The keep-alive worker: renews leases on its own connection while the main thread sends
+ * heartbeats.
+ */
 import { parentPort } from "node:worker_threads";
 import { assert } from "@conclave/base";
 import type { ConclaveError } from "../../support/errors/errors.ts";

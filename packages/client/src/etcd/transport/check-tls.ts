@@ -38,7 +38,9 @@ interface PemOption {
   readonly isRequired: boolean;
 }
 
-/** Returns the key, or the certificates, of each file. Errors omit the content, which may be a key. */
+/**
+ * Returns the key, or the certificates, of each file. Errors omit the content, which may be a key.
+ */
 function asText(given: unknown, file: PemOption): unknown {
   if (Array.isArray(given) && given.length > 0) return given.map((each) => asText(each, file));
   const { pem } = Object(given);

@@ -46,9 +46,9 @@ import { type PublishOptions, publishedDrainMs } from "./publish.ts";
 export interface RegisterOptions {
   /**
    * A health check that runs before the first registration and then every `healthInterval`. Only a healthy instance is listed as `up`.
-   * The check fails if it returns `false`, throws, or exceeds `healthTimeout`. A result that is not a
-   * boolean makes `register` reject with a TypeError, and later counts as that error.
-   * Operators see the message of its error as the reason.
+   * The check fails if it returns `false`, throws, or exceeds `healthTimeout`. A result that is not
+   * a boolean makes `register` reject with a TypeError, and later counts as that error. Operators
+   * see the message of its error as the reason.
    */
   readonly health?: HealthCheck | undefined;
   /** The interval between health checks. Default `"5s"`. */

@@ -20,7 +20,8 @@ export interface RunsOptions extends CallOptions {
 }
 
 /**
- * A job that runs on a cron pattern, once for all processes that schedule it. Created by {@link Client.schedule}.
+ * A job that runs on a cron pattern, once for all processes that schedule it. Created by
+ * {@link Client.schedule}.
  *
  * @example
  * ```ts

@@ -92,9 +92,9 @@ export class Job<T> {
   }
 
   /**
-   * Asks the handler to stop. Aborts with {@link lost}, at a {@link Client.close} without a `grace`,
-   * and at the end of the first period of a shutdown. If a handler that has read this property ends
-   * after that, the job is not done, and goes to another worker at once.
+   * Asks the handler to stop. Aborts with {@link lost}, at a {@link Client.close} without a
+   * `grace`, and at the end of the first period of a shutdown. If a handler that has read this
+   * property ends after that, the job is not done, and goes to another worker at once.
    */
   get signal(): AbortSignal {
     this.#signal ??= this.#lostOr(this.#owner.shutdown);
@@ -102,10 +102,10 @@ export class Job<T> {
   }
 
   /**
-   * Aborts when the worker loses the job, or the handler ends or exceeds its `timeout`. That is before
-   * another worker can get the job, unless this process is paused or an operator revokes its lease.
-   * Use it for calls that a shutdown must not interrupt. Like {@link signal}, it checks the clock
-   * whenever it is read.
+   * Aborts when the worker loses the job, or the handler ends or exceeds its `timeout`. That is
+   * before another worker can get the job, unless this process is paused or an operator revokes its
+   * lease. Use it for calls that a shutdown must not interrupt. Like {@link signal}, it checks the
+   * clock whenever it is read.
    */
   get lost(): AbortSignal {
     this.#lost ??= this.#lostOr();

@@ -66,10 +66,12 @@ export class Shards {
    * One that throws is reported and restarted with backoff, and after `retries` the shard is tried on another worker.
    * Outages and lost sessions do not end the worker.
    *
-   * Resolves when `signal` aborts or the client is closed, once every body has ended, or exceeded a `grace` that is set.
+   * Resolves when `signal` aborts or the client is closed, once every body has ended, or exceeded a
+   * `grace` that is set.
    * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count, at the start or after a {@link resize};
-   *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the call;
-   *   TIMEOUT if a body still runs 30 s after its shard was lost, and another process has taken over
+   *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the
+   *   call; TIMEOUT if a body still runs 30 s after its shard was lost, and another process has
+   *   taken over
    */
   async run(body: (shard: Shard) => unknown, options: ShardRunOptions = {}): Promise<void> {
     checkSurplus(arguments, 2);

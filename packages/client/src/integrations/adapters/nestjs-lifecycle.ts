@@ -26,7 +26,10 @@ export interface ConclaveModuleOptions extends ConnectOptions {
   readonly endpoints?: string | readonly string[] | undefined;
   /** An existing client to use. It is not closed with the application. */
   readonly client?: Client | undefined;
-  /** The length of each of the two periods in which lock holders, leaders and jobs finish when the application closes. Default `"10s"`. */
+  /**
+   * The length of each of the two periods in which lock holders, leaders and jobs finish when the
+   * application closes. Default `"10s"`.
+   */
   readonly grace?: Duration | undefined;
 }
 

@@ -263,7 +263,9 @@ export class Hold extends Ownership implements AsyncDisposable {
     return this.#contended;
   }
 
-  /** Resolves when {@link signal} aborts, which a shutdown then does at its start. Never rejects. */
+  /**
+   * Resolves when {@link signal} aborts, which a shutdown then does at its start. Never rejects.
+   */
   override until(): Promise<void> {
     const refusal = rejectSurplus(arguments, 0);
     if (refusal !== null) return refusal;

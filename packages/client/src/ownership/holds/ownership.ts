@@ -156,7 +156,8 @@ export abstract class Ownership {
 
   /**
    * Whether its end must not reject for a loss: the program was told of it, or the SDK ends the
-   * ownership and deals with a loss itself. An accessor, because the program may freeze this object.
+   * ownership and deals with a loss itself. An accessor, because the program may freeze this
+   * object.
    * @internal
    */
   get isLossSeen(): boolean {

@@ -106,8 +106,8 @@ export interface CyclicBarrier {
   /**
    * Waits until all parties have arrived.
    * @throws ConclaveError BARRIER_BROKEN if another party cancelled or died; FAILED_PRECONDITION if the waiting parties
-   *   expect a different number, or are at different steps; TIMEOUT or CANCELLED, up to a second late, with outcome `"unknown"` if the other parties
-   *   may have continued; SessionLostError
+   *   expect a different number, or are at different steps; TIMEOUT or CANCELLED, up to a second
+   *   late, with outcome `"unknown"` if the other parties may have continued; SessionLostError
    * @example
    * ```ts
    * const parties = [1, 2, 3].map(async (part) => {

@@ -75,8 +75,9 @@ export class Election {
   /**
    * Waits to be elected.
    * @throws ConclaveError TIMEOUT or CANCELLED, after which the candidacy is withdrawn; SessionLostError if there is no
-   *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use {@link lead};
-   *   ConclaveError FAILED_PRECONDITION if only a longer name, such as `jobs/cleanup` for `jobs`, is ahead
+   *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use
+   *   {@link lead}; ConclaveError FAILED_PRECONDITION if only a longer name, such as `jobs/cleanup`
+   *   for `jobs`, is ahead
    */
   async campaign(options: CampaignOptions = {}): Promise<Term> {
     checkSurplus(arguments, 1);

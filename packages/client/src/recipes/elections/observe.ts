@@ -44,7 +44,9 @@ export async function hasOtherLeader(
 
 const OLDEST_FIRST = { sort: { by: "create" } } as const;
 
-/** The keys below the name, oldest first. Those that {@link isEntryOf} accepts are the candidates. */
+/**
+ * The keys below the name, oldest first. Those that {@link isEntryOf} accepts are the candidates.
+ */
 function readQueue({ kv }: ClientContext, name: string, options: CallOptions & RangeOptions) {
   return kv.getAll({ prefix: queuePrefix(name) }, { ...options, ...OLDEST_FIRST });
 }

@@ -144,10 +144,10 @@ export interface LockOptions {
  */
 export interface RequestOptions extends LockOptions {
   /**
-   * Inside the body of another `reentrant` request for this name, runs under the same lock instead of
-   * deadlocking. Requesting an exclusive lock inside a shared one throws. Concurrent nested requests
-   * exclude each other, as those of different tasks do, so they must not wait for each other.
-   * The lock keeps the `maxHold`, `delay` and `session` of the outermost request.
+   * Inside the body of another `reentrant` request for this name, runs under the same lock instead
+   * of deadlocking. Requesting an exclusive lock inside a shared one throws. Concurrent nested
+   * requests exclude each other, as those of different tasks do, so they must not wait for each
+   * other. The lock keeps the `maxHold`, `delay` and `session` of the outermost request.
    */
   readonly reentrant?: boolean | undefined;
   /**

@@ -122,7 +122,10 @@ export class TimedLock {
     return lock.remaining() > 0 ? lock : null;
   }
 
-  /** The lock that `owner` holds on these names, or null. It may be in its last second. @internal */
+  /**
+   * The lock that `owner` holds on these names, or null. It may be in its last second.
+   * @internal
+   */
   static async ownedBy(
     context: ClientContext,
     names: readonly string[],

@@ -174,8 +174,8 @@ export class CompactedError extends ConclaveError {
 /**
  * The reason why a session, lock or leadership term was lost.
  * - `expired`: no lease renewal was acknowledged in time, so the lease may have expired.
- * - `stalled`: like `expired`, but because this process was paused or its event loop was blocked. If a thread renews
- *   the lease, the main thread was unresponsive for longer than `stallLimit`.
+ * - `stalled`: like `expired`, but because this process was paused or its event loop was blocked.
+ *   If a thread renews the lease, the main thread was unresponsive for longer than `stallLimit`.
  * - `revoked`: the server reported that the lease ended early, or the cluster was restored from a backup.
  * - `deleted`: the key that represents the hold was deleted.
  * - `stolen`: that key was overwritten, and no longer belongs to this session.

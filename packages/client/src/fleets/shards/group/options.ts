@@ -54,7 +54,10 @@ export interface ShardRunOptions {
   readonly capacity?: number | undefined;
   /** Metadata that {@link ShardOwners} reports for the worker's shards, such as its address. At most 16 KiB of JSON. */
   readonly meta?: Json | undefined;
-  /** How long a body may take to end after its signal aborts. Then the shard is lost and moves anyway. Default: no limit. */
+  /**
+   * How long a body may take to end after its signal aborts. Then the shard is lost and moves
+   * anyway. Default: no limit.
+   */
   readonly grace?: Duration | undefined;
   /** How often a failing body is restarted here before the shard is tried on another worker. Default: 3, or 1 if most bodies fail slowly. */
   readonly retries?: number | undefined;
