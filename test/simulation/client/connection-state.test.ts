@@ -46,7 +46,6 @@ const OUTAGES = {
 test.each(Object.entries(OUTAGES))(
   "when %s, a worker is disconnected, warns once, and reports the end",
   (_, { cause, begin, end }) =>
-    // With 3 % of the seeds, the state returns to "connected" for a second without a leader.
     simulate({ seed: 2 }, async (sim) => {
       const client = sim.client();
       const states = statesOf(client);
@@ -75,6 +74,18 @@ test.each(Object.entries(OUTAGES))(
       expect(onError).not.toHaveBeenCalled();
     }),
 );
+
+// With about 3 % of the seeds, the state returns to "connected" for a second without a leader.
+test.fails("a worker stays disconnected for as long as the members have no leader", () =>
+  simulate({ seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const states = statesOf(client);
+    void client.election("billing").lead((term) => term.until());
+    await sim.sleep("2s");
+    sim.partition("all", "all");
+    await sim.sleep("25s");
+    expect(states).toEqual(["idle", "connecting", "connected", "disconnected"]);
+  }));
 
 test("a client that makes no more calls notices the end of an outage behind a proxy", () =>
   simulate({ seed: 1 }, async (sim) => {
