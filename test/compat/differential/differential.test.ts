@@ -24,8 +24,6 @@ const LOADS = {
   etcd: { steps: scaled(15_000), writesAtOnce: 1 },
 } as const;
 const READS_AT_ONCE = 150;
-/** Beyond 20 puts with `ignore_value` in progress, further ones wait and can be overtaken. */
-const COPIES_AT_ONCE = 10;
 const WATCHES = 6;
 /** Events are compared only for this many steps, because decoding them by reflection is slow. */
 const WATCHED_STEPS = 10_000;
@@ -108,14 +106,15 @@ class DifferentialRun implements Disposable {
 
   async #together(count: number, draw: () => Step): Promise<void> {
     const first = this.stepsDone;
-    const underWay = [];
-    for (let copies = 0; underWay.length < count && copies < COPIES_AT_ONCE;) {
+    this.stepsDone += count;
+    const underWay = Array.from({ length: count }, () => {
       const step = draw();
-      const expected = referenceAnswer(this.#reference, step);
-      underWay.push({ step, expected, actual: this.#pipeline.answer(step) });
-      copies += inspect(step.request).split('"ignore_value":true').length - 1;
-    }
-    this.stepsDone += underWay.length;
+      return {
+        step,
+        expected: referenceAnswer(this.#reference, step),
+        actual: this.#pipeline.answer(step),
+      };
+    });
     for (const [at, { step, expected, actual }] of underWay.entries()) {
       const answer = await actual;
       if ("code" in expected) this.refusals += 1;

@@ -1,7 +1,7 @@
 // @module-tag limits
 // @module-tag needs/node
 
-import type { ByteString } from "@conclave/base";
+import { type ByteString, VirtualClock } from "@conclave/base";
 import {
   CommandBatch,
   CommandKind,
@@ -14,27 +14,49 @@ import {
   DeleteRangeRequestView,
   PutRequest,
   PutRequestView,
+  TxnRequest,
+  TxnRequestView,
 } from "@conclave/wire";
 import { expect, test } from "vitest";
-import type { ProposalWaiter } from "../member/requests/proposer.ts";
-import { DELETE_RANGE, PUT, WriteQueue } from "./write-queue.ts";
+import {
+  DEFAULT_PROPOSER_LIMITS,
+  type ProposalWaiter,
+  Proposer,
+} from "../member/requests/proposer.ts";
+import { DELETE_RANGE, PUT, TXN, WriteQueue } from "./write-queue.ts";
+
+const CALL = { cancelled: false, user: "" as ByteString };
 
 /** The cost of a delete is its key, read as a number. */
 function fixture(denial: string | null = null) {
   const proposed: ProposalWaiter[] = [];
   const deferred: (() => void)[] = [];
   const refusals: string[] = [];
+  const loaded: (() => void)[] = [];
+  const limits = { ...DEFAULT_PROPOSER_LIMITS, timeoutMs: 7_000 };
+  const proposer = new Proposer({ origin: 1, limits, clock: new VirtualClock() });
   const machine = {
-    costs: { ofPut: () => 0, ofDelete: ({ key }: DeleteRangeRequest) => Number(Buffer.from(key)) },
+    costs: {
+      ofPut: () => 0,
+      ofTxn: () => 0,
+      copiedBytesOf: () => 0,
+      ofDelete: ({ key }: DeleteRangeRequest) => Number(Buffer.from(key)),
+    },
     isLoaded: true,
     users: { refusal: () => denial },
-  } as unknown as StateMachine;
+  };
   const queue = new WriteQueue({
-    machine,
-    consensus: { propose: (_kind, _body, waiter) => proposed.push(waiter) },
-    whenLoaded: (callback) => callback(),
+    machine: machine as unknown as StateMachine,
+    consensus: {
+      propose(kind, body, waiter) {
+        proposed.push(waiter);
+        proposer.submit(kind, body, waiter);
+      },
+      endEntry: () => proposer.endBatch(),
+    },
+    whenLoaded: (callback) => loaded.push(callback),
     costMax: 50_000,
-    copiedBytesMax: Number.POSITIVE_INFINITY,
+    copiedBytesMax: 2 ** 24,
     defer: (callback) => deferred.push(callback),
   });
   const submit = (cost: number, rangeEnd = new Uint8Array(1)) => {
@@ -49,7 +71,7 @@ function fixture(denial: string | null = null) {
   const endTurn = (): void => {
     for (const callback of deferred.splice(0)) callback();
   };
-  return { queue, proposed, refusals, submit, endTurn };
+  return { queue, machine, loaded, proposer, proposed, refusals, submit, endTurn };
 }
 
 test("costly writes wait for each other, cheap ones do not, and cancelled ones are dropped", () => {
@@ -82,7 +104,7 @@ test("a member that is loading a snapshot counts the keys of a range once it has
   const outcomes: string[] = [];
   const queue = new WriteQueue({
     machine,
-    consensus: { propose: () => outcomes.push("proposed") },
+    consensus: { propose: () => outcomes.push("proposed"), endEntry() {} },
     whenLoaded: (callback) => loaded.push(callback),
     costMax: 2,
     copiedBytesMax: Number.POSITIVE_INFINITY,
@@ -107,17 +129,43 @@ test("a member that is loading a snapshot counts the keys of a range once it has
   expect(outcomes).toEqual([expect.stringContaining("--max-request-keys"), "proposed"]);
 });
 
-test("few puts with ignore_value are in progress, because their values may still grow", () => {
-  const { queue, proposed, endTurn } = fixture();
+test("puts with ignore_value keep their order, and few share an entry because their values may still grow", () => {
+  const { queue, proposer, proposed } = fixture();
+  const submitted = Array.from({ length: 100 }, (_, at) => {
+    const body = PutRequest.encode({ key: Buffer.from("key"), ignoreValue: at % 2 === 1 });
+    const waiter: ProposalWaiter = { onResult() {}, onRefused() {} };
+    queue.propose(PUT, CALL, PutRequestView.decode(body), body, waiter);
+    return waiter;
+  });
+  expect(proposed.map((waiter) => submitted.indexOf(waiter))).toEqual([...submitted.keys()]);
+  expect([1, 2, 3].map(() => proposer.takeBatch()?.last)).toEqual([40, 80, 100]);
+});
+
+test("a put with ignore_value does not wait for large writes", () => {
+  const { queue, proposed, submit } = fixture();
+  submit(30_000);
+  submit(30_000);
   const body = PutRequest.encode({ key: Buffer.from("key"), ignoreValue: true });
-  const call = { cancelled: false, user: "" as ByteString };
-  for (let count = 0; count < 100; count += 1) {
-    queue.propose(PUT, call, PutRequestView.decode(body), body, { onResult() {}, onRefused() {} });
+  queue.propose(PUT, CALL, PutRequestView.decode(body), body, { onResult() {}, onRefused() {} });
+  expect(proposed).toHaveLength(2);
+});
+
+test("a transaction with many copies waits until a member that is loading a snapshot knows their size", () => {
+  const { queue, machine, loaded, proposed, refusals } = fixture();
+  const copy = { requestPut: { key: Buffer.from("key"), ignoreValue: true } };
+  machine.isLoaded = false;
+  for (const length of [21, 20]) {
+    const body = TxnRequest.encode({ success: Array.from({ length }, () => copy) });
+    queue.propose(TXN, CALL, TxnRequestView.decode(body), body, {
+      onResult() {},
+      onRefused: ({ message }) => refusals.push(message),
+    });
   }
-  expect(proposed).toHaveLength(20);
-  proposed[0]!.onResult({} as CommandResult);
-  endTurn();
-  expect(proposed).toHaveLength(21);
+  expect(proposed).toHaveLength(1);
+  machine.isLoaded = true;
+  machine.costs.copiedBytesOf = () => 2 ** 30;
+  for (const callback of loaded) callback();
+  expect(refusals).toEqual([expect.stringContaining("copies with ignore_value")]);
 });
 
 test("a full queue refuses further costly writes", () => {

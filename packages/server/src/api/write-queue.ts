@@ -25,10 +25,10 @@ export const CHEAP_COST_MAX = 32;
 /** Further costly writes wait while those in progress cost this much together. */
 const IN_PROGRESS_COST_MAX = 20_000;
 /**
- * What a put with `ignore_value` counts as at least while it is in progress. An earlier write may
- * still enlarge its value, and a burst of such puts would then all be applied in one entry.
+ * A log entry ends after this many puts with `ignore_value`. An earlier write may still enlarge
+ * their values, and only between entries can a member wait for its store to take the copies.
  */
-const COPY_COST_MIN = 1_000;
+const COPIES_PER_ENTRY = 20;
 /** Writes that may wait. Beyond either limit: "too many requests". */
 const WAITING_MAX = 30_000;
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
@@ -92,7 +92,7 @@ interface WaitingWrite {
 export interface WriteQueueOptions {
   readonly machine: Pick<StateMachine, "costs" | "users" | "isLoaded">;
   readonly whenLoaded: (callback: () => void) => void;
-  readonly consensus: Pick<Consensus, "propose">;
+  readonly consensus: Pick<Consensus, "propose" | "endEntry">;
   /** `--max-request-keys` */
   readonly costMax: number;
   readonly copiedBytesMax: number;
@@ -109,6 +109,8 @@ export class WriteQueue {
   readonly #waiting = new Fifo<WaitingWrite>();
   #waitingBytes = 0;
   #costInProgress = 0;
+  /** At least the puts with `ignore_value` in the entry that is being filled. */
+  #copiesInEntry = 0;
   #isAwaitingLoad = false;
 
   constructor(options: WriteQueueOptions) {
@@ -123,10 +125,12 @@ export class WriteQueue {
     body: Uint8Array,
     waiter: ProposalWaiter,
   ): void {
-    const { machine, consensus } = this.#o;
+    const { machine } = this.#o;
+    const copyCount = type.copyCountOf?.(request) ?? 0;
     const isCheap = type.costOf(machine.costs, request, CHEAP_COST_MAX + 1) <= CHEAP_COST_MAX;
-    if (isCheap && !type.copyCountOf?.(request)) {
-      consensus.propose(type.kind, body, waiter);
+    // A member that is loading a snapshot does not know the sizes of the values.
+    if (isCheap && (copyCount <= COPIES_PER_ENTRY || machine.isLoaded)) {
+      this.#proposeNow(type.kind, body, waiter, copyCount);
       return;
     }
     const bytes = this.#waitingBytes + body.length;
@@ -137,6 +141,20 @@ export class WriteQueue {
     this.#waitingBytes = bytes;
     this.#waiting.push({ type, call, body: new Uint8Array(body), waiter });
     this.#proposeWaiting();
+  }
+
+  #proposeNow(
+    kind: CommandKind,
+    body: Uint8Array,
+    waiter: ProposalWaiter,
+    copyCount: number,
+  ): void {
+    const { consensus } = this.#o;
+    consensus.propose(kind, body, waiter);
+    this.#copiesInEntry += copyCount;
+    if (this.#copiesInEntry < COPIES_PER_ENTRY) return;
+    this.#copiesInEntry = 0;
+    consensus.endEntry();
   }
 
   #proposeWaiting(): void {
@@ -164,17 +182,16 @@ export class WriteQueue {
   }
 
   #proposeCostly({ type, call, body, waiter }: WaitingWrite): void {
-    const { machine, consensus, costMax, defer } = this.#o;
+    const { machine, costMax, defer } = this.#o;
     const request = type.codec.decode(body);
     // Without a limit, it is enough to know whether other writes must wait.
     const countedMax = costMax === Infinity ? IN_PROGRESS_COST_MAX : costMax;
     const cost = Math.ceil(type.costOf(machine.costs, request, countedMax));
-    const heldCost = Math.max(cost, COPY_COST_MIN * (type.copyCountOf?.(request) ?? 0));
-    this.#costInProgress += heldCost;
+    this.#costInProgress += cost;
     // A refused write also counts until the end of the turn, because its estimate took time.
     const release = (): void =>
       defer(() => {
-        this.#costInProgress -= heldCost;
+        this.#costInProgress -= cost;
         this.#proposeWaiting();
       });
     const releasing: ProposalWaiter = {
@@ -191,7 +208,7 @@ export class WriteQueue {
     };
     const refusal = this.#refusalOf(type, request, cost);
     if (refusal === null) {
-      consensus.propose(type.kind, body, releasing);
+      this.#proposeNow(type.kind, body, releasing, type.copyCountOf?.(request) ?? 0);
       return;
     }
     // The refusal would reveal how many keys another user's range has.

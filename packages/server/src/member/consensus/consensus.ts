@@ -210,6 +210,11 @@ export class Consensus {
     this.#driver.wake();
   }
 
+  /** Commands that are proposed after this go into another log entry. */
+  endEntry(): void {
+    this.#proposer.endBatch();
+  }
+
   /** The queues between a client and the store have fixed limits, which together exceed the memory of a small container. */
   #hasMemoryFor({ length }: Uint8Array, waiter: ProposalWaiter): boolean {
     if (length < LARGE_COMMAND_BYTES) return true;

@@ -124,6 +124,11 @@ export class Proposer {
     this.#closedBytes += batch.entryData.length;
   }
 
+  /** Later commands go into another batch. */
+  endBatch(): void {
+    if (this.#open.count > 0) this.#closeBatch();
+  }
+
   #closeBatch(): void {
     const last = this.#nextSequence - 1;
     const entryData = this.#open.take();
