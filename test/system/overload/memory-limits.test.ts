@@ -3,6 +3,7 @@
 
 import { randomBytes } from "node:crypto";
 import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { KV, Lease, SortOrder, SortTarget } from "@conclave/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
@@ -24,6 +25,8 @@ const KEYS_MAX = 104_857;
 const VALUE = randomBytes(2 ** 20 - 200);
 /** The pause of one very large write is documented, and has no limit. */
 const ONE_LARGE_WRITE = Number.POSITIVE_INFINITY;
+/** Long enough for requests to reach the socket of a suspended member. */
+const SEND_MS = 200;
 
 const keyAt = (name: string, at: number): Buffer => Buffer.from(`${name}/${1_000_000 + at}`);
 const putValues = (run: LimitedRun, name: string, count: number): Promise<void> =>
@@ -67,9 +70,15 @@ limitTest("a transaction copies 16 MiB, and no more", async (run) => {
 limitTest("a burst of copies of a value that is still being written is served", async (run) => {
   const key = Buffer.from("key");
   await run.send(KV.Put, 1, () => ({ key }));
-  const putAt = (at: number) => (at === 0 ? { key, value: VALUE } : { key, ignoreValue: true });
+  // Small requests would pass the large one on the connection, and then copy the empty value.
+  await run.member.signal("SIGSTOP");
+  const written = run.send(KV.Put, 1, () => ({ key, value: VALUE }));
+  await sleep(SEND_MS);
+  const copied = run.send(KV.Put, 400, () => ({ key, ignoreValue: true }));
+  await sleep(SEND_MS);
+  await run.member.signal("SIGCONT");
   // On a slow disk, the last ones may time out.
-  await run.phase("copies", () => run.send(KV.Put, 400, putAt).catch(() => untilStored(run)));
+  await run.phase("copies", () => Promise.all([written, copied]).catch(() => untilStored(run)));
 });
 
 limitTest("a sort and the events of a revision have 32 MiB, and no more", async (run) => {
