@@ -64,6 +64,8 @@ const lost = (reason: string) => [expect.stringMatching(`"a[^"]*" was lost: ${re
 
 const stall = ({ sim, client }: Scene) => sim.pause(client, "30s");
 const remove = ({ other }: Scene) => other.kv.deleteAll("a/");
+const untilAborted = ({ signal }: { readonly signal: AbortSignal }): Promise<void> =>
+  new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
 
 const LOSSES: Record<string, readonly [string | null, (scene: Scene) => Promise<unknown>]> = {
   "no loss": [null, ({ sim }) => sim.sleep("15s")],
@@ -420,6 +422,21 @@ test("a lost session warns once, and names what the program had on it", async ()
     expect.stringMatching(/^the registration ".*e\/a:1"$/),
     'the shards "0" of "c"',
   ]);
+});
+
+test.each<[string, number, (client: Client) => Promise<unknown>]>([
+  ["a released lock", 0, (client) => client.locks.request("a", () => {})],
+  ["a finished job", 0, (client) => client.once("a", () => {})],
+  ["a committed transaction", 0, (client) => client.transact((tx) => tx.put("a", "1"))],
+  ["a running job", 1, async (client) => void client.once("a", untilAborted).catch(() => {})],
+  ["the program's use of the lease", 1, (client) => client.session.open()],
+])("a session that is lost in a pause, after %s, warns %d times", async (_, count, use) => {
+  const warnings = await warningsOf(async (scene) => {
+    await use(scene.client);
+    await scene.sim.sleep("1s");
+    await stall(scene);
+  });
+  expect(warnings).toHaveLength(count);
 });
 
 test("a session that is closed does not warn", async () => {

@@ -101,6 +101,8 @@ export class Session implements AsyncDisposable {
   readonly #shown = new OwnershipSignal(() => this.#showLoss());
   /** Names what has ended with it, for the warning. */
   readonly #lostWith: string[] = [];
+  /** Whether its lease may carry keys that the warning cannot name. */
+  #mayHaveOtherKeys = false;
   readonly #renewalTimes: RenewalTimes;
   #phase: Phase = { kind: "idle" };
   #binding: Binding | null = null;
@@ -262,12 +264,18 @@ export class Session implements AsyncDisposable {
     const refusal = rejectSurplus(arguments, 1);
     if (refusal !== null) return refusal;
     checkOptions(options, { signal: "signal" });
+    this.#mayHaveOtherKeys = true;
+    return this.openInternal(options.signal);
+  }
+
+  /** {@link open} for keys whose loss is harmless, or named with {@link reportLost}. @internal */
+  openInternal(signal: AbortSignal | undefined): Promise<bigint> {
     this.#loseIfOverdue();
     if (this.#phase.kind === "idle") this.#phase = { kind: "opening", granted: this.#grant() };
     const phase = this.#phase;
     if (phase.kind === "live") return Promise.resolve(phase.leaseId);
     if (phase.kind === "lost") return Promise.reject(phase.error);
-    return options.signal === undefined ? phase.granted : orAborted(phase.granted, options.signal);
+    return signal === undefined ? phase.granted : orAborted(phase.granted, signal);
   }
 
   /**
@@ -557,10 +565,8 @@ export class Session implements AsyncDisposable {
       if (!phase.validity.isProvenAt(runtime.clock.nowMs())) recovery.onExpired();
     }
     const { keepalive, stallLimitMs, blockLimitMs } = this.#options;
-    const limitMs = Math.max(
-      stallLimitMs,
-      this.#protections.untilMs === UNPROTECTED ? 0 : blockLimitMs,
-    );
+    const wasProtected = this.#protections.untilMs !== UNPROTECTED;
+    const limitMs = Math.max(stallLimitMs, wasProtected ? blockLimitMs : 0);
     const isWorkerStall = reason === "stalled" && keepalive === "worker";
     const failure =
       knownCause ?? (phase.kind === "live" && reason === "expired" ? phase.failure : null);
@@ -572,6 +578,9 @@ export class Session implements AsyncDisposable {
     this.#renewalTimes.wake();
     const held = this.#lostWith.splice(0);
     if (isClose(reason) || this.#options.isInternal) return;
+    // A serverless function is frozen between calls, and loses nothing by that.
+    const wasEmpty = held.length === 0 && !wasProtected && !this.#mayHaveOtherKeys;
+    if (reason === "stalled" && wasEmpty) return;
     const { losses, transport } = this.#parts;
     const explanation = causeText(cause) === "" ? explanationOf(reason, transport.wording) : "";
     losses.warnOfSession(error, explanation, held);

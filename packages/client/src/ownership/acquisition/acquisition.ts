@@ -130,7 +130,7 @@ export class Acquisition implements Disposable {
   open(session: Session, waitsOutOutages = true): Promise<bigint> {
     const { signal } = this;
     const retryIf = (error: unknown) => waitsOutOutages && isOutage(error);
-    return retry(this.context.runtime, { signal, retryIf }, () => session.open({ signal }));
+    return retry(this.context.runtime, { signal, retryIf }, () => session.openInternal(signal));
   }
 
   /** Appends a new entry to its queues. @throws as {@link Entry.create} does */

@@ -43,7 +43,7 @@ class CommitMarkers {
     this.#idle = this.#idle.filter((marker) => marker.session === session);
     const idle = this.#idle.pop();
     if (idle !== undefined) return idle;
-    const leaseId = await session.open({ signal });
+    const leaseId = await session.openInternal(signal);
     const nonce = drawNonce(this.#context.runtime.prng);
     const key = `${MARKER_PREFIX}${leaseId.toString(16)}-${nonce}`;
     return { session, leaseId, key, modRevision: 0, isPinned: false };
