@@ -26,15 +26,19 @@ const joseWithoutClassFields: Plugin = {
 };
 
 /**
- * Sucrase also takes `this.#name = …` for an assignment to an export of that name, and then
- * overwrites the export.
+ * Sucrase also takes `this.#name = …`, and the initializer of a public field, for an assignment to
+ * an export of that name, and then overwrites the export. A static field does no harm, because a
+ * chunk assigns its exports at its end.
  */
+const OVERWRITTEN_EXPORT = /(?:#|__init\d*\(\) \{this\.)(\w+) *\S{0,3}= *exports\.\1\b/;
+
 const intactExports: NonNullable<Options["plugins"]>[number] = {
   name: "intact-exports",
   async buildEnd({ writtenFiles }) {
     for (const { name: file } of writtenFiles.filter(({ name }) => name.endsWith(".cjs"))) {
-      const [, name] = /#(\w+) *\S{0,3}= *exports\.\1\b/.exec(await readFile(file, "utf8")) ?? [];
-      if (name !== undefined) throw new Error(`${file}: #${name} has the name of an export`);
+      const [, name] = OVERWRITTEN_EXPORT.exec(await readFile(file, "utf8")) ?? [];
+      if (name !== undefined)
+        throw new Error(`${file}: the field ${name} has the name of an export`);
     }
   },
 };

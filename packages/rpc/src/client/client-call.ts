@@ -166,8 +166,8 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
 
   /** Resets the stream immediately, but defers the callback to avoid re-entering the caller. */
   protected cancelSoon(): void {
-    if (this.ended || this.reader.stopped) return;
-    this.reader.stopped = true;
+    if (this.ended || this.reader.isStopped) return;
+    this.reader.isStopped = true;
     if (this.#sent) this.connection?.abandon(this, ErrorCode.CANCEL);
     else this.owner.forget(this);
     this.owner.defer(() =>
@@ -217,7 +217,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
       this.abort(Status.INTERNAL, "the response ended inside a message");
       return;
     }
-    this.reader.stopped = true;
+    this.reader.isStopped = true;
     if (!this.remoteClosed || !this.localClosed) {
       this.connection?.abandon(this, ErrorCode.NO_ERROR);
     }
@@ -280,7 +280,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable, 
   ): void {
     if (this.ended) return;
     this.ended = true;
-    this.reader.stopped = true;
+    this.reader.isStopped = true;
     if (this.expirySlot >= 0) this.owner.deadlines.remove(this);
     const { signal } = this.options;
     if (signal !== undefined) this.owner.aborts.remove(signal, this);

@@ -26,7 +26,7 @@ export class MessageReader {
   /** The peer's `grpc-encoding`, or null. Only determines the error for a compressed message. */
   encoding: string | null = null;
   /** When set, further input is discarded. */
-  stopped = false;
+  isStopped = false;
 
   #prefixBytes = 0;
   #flag = 0;
@@ -37,7 +37,7 @@ export class MessageReader {
   reset(bytesMax: number): void {
     this.bytesMax = bytesMax;
     this.encoding = null;
-    this.stopped = false;
+    this.isStopped = false;
     this.#prefixBytes = 0;
     this.#body = null;
   }
@@ -54,13 +54,13 @@ export class MessageReader {
 
   /** Discards the buffered part of a message, and all further input. */
   stop(): void {
-    this.stopped = true;
+    this.isStopped = true;
     this.#body = null;
   }
 
   read(bytes: Buffer, start: number, end: number, sink: MessageSink): void {
     let at = start;
-    while (at < end && !this.stopped) {
+    while (at < end && !this.isStopped) {
       if (this.#body !== null) {
         at = this.#fill(bytes, at, end, sink);
         continue;
@@ -98,7 +98,7 @@ export class MessageReader {
 
   #accept(sink: MessageSink): boolean {
     if (this.#flag === 0 && this.#length <= this.bytesMax) return true;
-    this.stopped = true;
+    this.isStopped = true;
     if (this.#flag > 1) {
       sink.onBadMessage(Status.INTERNAL, `grpc: received unexpected payload format ${this.#flag}`);
     } else if (this.#flag === 0) {

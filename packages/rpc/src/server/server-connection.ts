@@ -406,7 +406,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     copyBlock(trailers, out, at);
     outflow.window -= bytes;
     this.#answers += 1;
-    call.reader.stopped = true;
+    call.reader.isStopped = true;
     this.endLocal(call);
     this.askFlush();
   }
