@@ -74,6 +74,14 @@ export class SharedLease {
     return Atomics.load(this.#cells, RENEWALS);
   }
 
+  /**
+   * {@link renewals} without the cost of an atomic load, which a lock would pay for each check of
+   * its session. It may miss a renewal that is being written, which only makes the deadline earlier.
+   */
+  get recentRenewals(): number {
+    return this.#cells[RENEWALS]!;
+  }
+
   /** Called by the worker, with shared time. */
   onRenewed({ sentAtMs, ttlMs, tookMs }: Renewal): void {
     Atomics.store(this.#cells, TOOK_MS, Math.ceil(tookMs));

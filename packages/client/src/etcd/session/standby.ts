@@ -106,10 +106,8 @@ export class StandbyKeepAlive implements KeepAlive {
   takeUpdate(): Renewal | null {
     const own = this.#here.takeUpdate();
     const watched = this.#watched;
-    if (watched === null) return own;
-    const { renewals } = watched.shared;
-    if (renewals === watched.renewalsSeen) return own;
-    watched.renewalsSeen = renewals;
+    if (watched === null || watched.shared.recentRenewals === watched.renewalsSeen) return own;
+    watched.renewalsSeen = watched.shared.renewals;
     const other = watched.shared.lastRenewal();
     const sentAtMs = other.sentAtMs + watched.aheadMs;
     return own !== null && own.sentAtMs > sentAtMs ? own : { ...other, sentAtMs };

@@ -34,9 +34,10 @@ export abstract class Ownership {
   protected readonly session: Session;
   /** Whether the owner has read the fence or anything that reveals a loss. @internal */
   protected isObserved = false;
-  readonly #stopped = new OwnershipSignal(() => this.session.checkDeadline());
-  readonly #over = new OwnershipSignal(() => this.session.checkDeadline());
-  readonly #ended = new OwnershipSignal(() => this.session.checkDeadline());
+  readonly #check = (): void => this.session.checkDeadline();
+  readonly #stopped = new OwnershipSignal(this.#check);
+  readonly #over = new OwnershipSignal(this.#check);
+  readonly #ended = new OwnershipSignal(this.#check);
   /** Which signals the owner has read. */
   readonly #taken = { signal: false, lost: false };
   #hasEnded = false;
