@@ -102,6 +102,18 @@ test("a returned batch is sent before later ones", () => {
   expect(bodiesOf(proposer.takeBatch())).toBe("b");
 });
 
+test.each(["abc", "cba", "bac"])("batches that are returned as %s keep their order", (order) => {
+  const { proposer, submit } = proposerWith();
+  const batches = new Map<string, ProposalBatch>();
+  for (const name of "abc") {
+    submit(name);
+    batches.set(name, proposer.takeBatch()!);
+  }
+  submit("d");
+  for (const name of order) proposer.giveBack(batches.get(name)!);
+  expect([1, 2, 3, 4].map(() => bodiesOf(proposer.takeBatch())).join("")).toBe("abcd");
+});
+
 test("a command times out at its deadline", () => {
   const { clock, proposer, outcomes, submit } = proposerWith();
   submit("a");

@@ -118,9 +118,10 @@ export class Proposer {
     return batch;
   }
 
-  /** Returns a batch that Raft did not accept to the front of the queue. */
+  /** Returns a batch that is in no log to the queue, before all that were submitted after it. */
   giveBack(batch: ProposalBatch): void {
-    this.#closed.unshift(batch);
+    const at = this.#closed.findIndex(({ first }) => first > batch.first);
+    this.#closed.splice(at === -1 ? this.#closed.length : at, 0, batch);
     this.#closedBytes += batch.entryData.length;
   }
 
