@@ -587,7 +587,7 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     // `snapshot save` may reach any member.
     for (const member of [0, 1, 2]) await expectStored(saved, `conclave-${member}`);
     await run("kubectl exec conclave-0 -- conclave snapshot save /backups/chosen.db");
-    await refused(`${check} --revision ${2 ** 52}`, "does not contain revision");
+    await refused(`${check} --revision ${2 ** 50}`, "does not contain revision");
 
     const start = record.lines.length;
     await runAll(commands.slice(0, -1));
@@ -796,9 +796,12 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
 
   test("the released StatefulSet keeps its members and keys under the current one, which can be scaled", async () => {
     await enter("plain");
-    // A kubelet would try to pull an image that has no tag.
-    const released = readFileSync(join(import.meta.dirname, "released-statefulset.yaml"), "utf8");
-    writeFileSync(sandbox.file("plain.yaml"), released.replace("image: conclave", "$&:v1"));
+    const released = readFileSync(join(import.meta.dirname, "released-statefulset.yaml"), "utf8")
+      // A kubelet would try to pull an image that has no tag.
+      .replace("image: conclave", "$&:v1")
+      // The upgrade step of an open cluster.
+      .replace(/^( +)env:\n/m, '$&$1  - { name: ETCD_TRUST_NETWORK, value: "true" }\n');
+    writeFileSync(sandbox.file("plain.yaml"), released);
     await run(`kubectl apply -f ${sandbox.file("plain.yaml")}`);
     await settled(3);
     await put("greeting", "hello");
