@@ -19,7 +19,8 @@ const HISTORY_MAX = 40;
  */
 export function workOnSdkWatches(client: WorkClient): Promise<void> {
   const repeat = async (app: Application): Promise<void> => {
-    while (!app.isStopping) {
+    // `stopping` aborts a turn after the client has closed, and `watch` then throws.
+    while (!app.isStopping && !app.isClosing) {
       await watchOnce(client, app);
       await app.think();
     }
