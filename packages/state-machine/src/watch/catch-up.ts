@@ -55,14 +55,17 @@ export class HistoryReader {
     this.#recent = recent;
   }
 
-  /** @returns null if the lookup needs another step before anything can be sent */
-  read(watcher: Watcher, workMax: number): CatchUpBatch | null {
+  /**
+   * @param bytesMax the limit on one revision. A batch that exceeds it may have only its size.
+   * @returns null if the lookup needs another step before anything can be sent
+   */
+  read(watcher: Watcher, workMax: number, bytesMax: number): CatchUpBatch | null {
     this.work = 1;
     if (watcher.isSingle) return this.#readKey(watcher);
     if (watcher.plan === null && watcher.cursor >= this.#recent.completeFrom) {
       return this.#share(watcher) ?? this.#readRecent(watcher, workMax);
     }
-    return this.#readPlanned(watcher, workMax);
+    return this.#readPlanned(watcher, workMax, bytesMax);
   }
 
   /** Discards the cached batches. */
@@ -138,17 +141,22 @@ export class HistoryReader {
     events.addStored(slot, isDelete, prevSlot);
   }
 
-  #readPlanned(watcher: Watcher, workMax: number): CatchUpBatch | null {
+  #readPlanned(watcher: Watcher, workMax: number, bytesMax: number): CatchUpBatch | null {
     watcher.plan ??= {
       lastRevision: this.#mvcc.revision,
       nextKey: watcher.key,
       slots: [],
       slotsMax: 2 * PLAN_SLOTS_MAX,
+      atCursor: new EventBatch(this.#mvcc, { keepsEvents: false }),
       sent: 0,
     };
     const { plan } = watcher;
-    if (plan.nextKey !== null) this.#lookUp(watcher, plan, workMax);
+    if (plan.nextKey !== null) this.#lookUp(watcher, plan, workMax, bytesMax);
     if (plan.nextKey !== null) return null;
+    if (plan.atCursor.sizeBytes > bytesMax) {
+      watcher.plan = null;
+      return { events: plan.atCursor, throughRevision: watcher.cursor };
+    }
     const { batch, taken } = this.#batchOf(watcher, plan.slots, plan.sent, plan.lastRevision);
     plan.sent += taken;
     if (plan.sent === plan.slots.length) watcher.plan = null;
@@ -156,7 +164,7 @@ export class HistoryReader {
   }
 
   /** Collects the revisions from the cursor to the plan's last one, key by key. */
-  #lookUp(watcher: Watcher, plan: CatchUpPlan, workMax: number): void {
+  #lookUp(watcher: Watcher, plan: CatchUpPlan, workMax: number, bytesMax: number): void {
     const { index } = this.#mvcc;
     const { revisions } = index;
     let nextKey: ByteString | null = null;
@@ -172,23 +180,27 @@ export class HistoryReader {
       let slot = revisions.atRevision(newest, plan.lastRevision);
       if (slot === NO_SLOT || revisions.main(slot) < watcher.cursor) unchanged += 1;
       for (; slot !== NO_SLOT && revisions.main(slot) >= watcher.cursor;) {
-        plan.slots.push(slot);
+        if (revisions.main(slot) === watcher.cursor) this.#addEvent(watcher, plan.atCursor, slot);
+        // The watch will be cancelled, and a million slots could exhaust a small member's memory.
+        if (plan.atCursor.sizeBytes <= bytesMax) plan.slots.push(slot);
         slot = revisions.older(slot);
       }
-      if (plan.slots.length > plan.slotsMax) this.#shorten(plan);
+      if (plan.slots.length > plan.slotsMax) this.#shorten(plan, watcher.cursor);
       return true;
     });
     plan.nextKey = nextKey;
-    if (nextKey === null) this.#sort(plan.slots);
+    if (nextKey === null && plan.atCursor.sizeBytes <= bytesMax) this.#sort(plan.slots);
   }
 
-  /** Keeps the older half, in whole revisions, so that a plan stays small however much was missed. */
-  #shorten(plan: CatchUpPlan): void {
+  /**
+   * Keeps the older half, in whole revisions, so that a plan stays small however much was missed.
+   * A very large revision waits for a plan that starts with it, in which its size is counted.
+   */
+  #shorten(plan: CatchUpPlan, cursor: number): void {
     const { revisions } = this.#mvcc.index;
     this.#sort(plan.slots);
-    const first = revisions.main(plan.slots[0]!);
-    const cut = Math.max(revisions.main(plan.slots[PLAN_SLOTS_MAX]!), first + 1);
-    plan.slots = plan.slots.filter((slot) => revisions.main(slot) < cut);
+    const cut = Math.max(revisions.main(plan.slots[PLAN_SLOTS_MAX]!), cursor + 1);
+    plan.slots.length = plan.slots.findLastIndex((slot) => revisions.main(slot) < cut) + 1;
     plan.slotsMax = Math.max(2 * PLAN_SLOTS_MAX, 2 * plan.slots.length);
     plan.lastRevision = Math.min(plan.lastRevision, cut - 1);
   }

@@ -48,6 +48,8 @@ type EventSource = Pick<Change, "pair" | "pairBytes" | "isDelete" | "slot">;
  */
 export class EventBatch {
   readonly #mvcc: MvccStore;
+  /** Otherwise it only counts their size, and cannot be encoded. */
+  readonly #keepsEvents: boolean;
   /** A number is the slot of a stored event. An object for each would take several times as much. */
   readonly #events: (EventSource | number)[] = [];
   /** Null until an event in the batch has a previous pair. */
@@ -57,8 +59,9 @@ export class EventBatch {
   sizeBytes = 0;
   #earlierBytes = 0;
 
-  constructor(mvcc: MvccStore) {
+  constructor(mvcc: MvccStore, options?: { readonly keepsEvents: boolean }) {
     this.#mvcc = mvcc;
+    this.#keepsEvents = options?.keepsEvents ?? true;
   }
 
   /** The size of the events since {@link beginRevision}. */
@@ -89,10 +92,11 @@ export class EventBatch {
   }
 
   #add(event: EventSource | number, pairBytes: number, isDelete: boolean, prevSlot: number): void {
+    this.sizeBytes += fieldSize(this.#sizeOf(pairBytes, isDelete, prevSlot));
+    if (!this.#keepsEvents) return;
     if (prevSlot !== NO_SLOT) this.#prevSlots ??= this.#events.map(() => NO_SLOT);
     this.#events.push(event);
     this.#prevSlots?.push(prevSlot);
-    this.sizeBytes += fieldSize(this.#sizeOf(pairBytes, isDelete, prevSlot));
   }
 
   /** The size of an event, without its tag and length. */

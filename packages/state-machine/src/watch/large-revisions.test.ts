@@ -1,7 +1,7 @@
 // @module-tag watch
 // @module-tag needs/node
 
-import { WatchCreateRequest, type WatchCreateRequestInit } from "@conclave/wire";
+import { WatchCreateRequest, type WatchCreateRequestInit, WatchResponse } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { bytes, Member, type TestStream } from "../testing/member.ts";
 import { TurnBudget } from "../turn-budget.ts";
@@ -31,6 +31,27 @@ test("a watcher whose events of one revision exceed the limit is cancelled befor
   expect(cancelled).toMatchObject({ watchId: 0, canceled: true, events: [] });
   expect(cancelled?.cancelReason).toMatch(/--max-buffer-bytes allows \(\d+ vs\. 50000\)/);
   expect(get.mock.results.filter(({ value }) => value.length >= 1_000)).toEqual([]);
+});
+
+test("a watcher that catches up to an oversized revision gets the earlier ones, and then its whole size", () => {
+  const responsesWith = (responseBytesMax: number) => {
+    const member = new Member({ watch: { responseBytesMax } });
+    fill(member, 35_000, 1);
+    const startRevision = member.machine.revision + 1;
+    member.put("other", "");
+    member.put("kz", "the last key of the range");
+    member.delete("k", "l");
+    const stream = member.openStream();
+    stream.create("k", "l", { prevKv: true, startRevision });
+    return stream.take().slice(1);
+  };
+  const [earlier, deletes] = responsesWith(Number.POSITIVE_INFINITY);
+  expect([earlier?.events.length, deletes?.events.length]).toEqual([1, 35_001]);
+  const { length } = WatchResponse.encode({ events: deletes!.events });
+  expect(responsesWith(500_000)).toMatchObject([
+    { events: earlier!.events },
+    { events: [], cancelReason: expect.stringContaining(`(${length} vs. 500000)`) },
+  ]);
 });
 
 test.each([0, 20_000])(

@@ -443,7 +443,7 @@ export class WatchHub implements WatchRegistry {
    * @returns false if the lookup is incomplete, or the watcher was cancelled or waits for memory
    */
   #sendHistory(watcher: Watcher, workMax: number): boolean {
-    const batch = this.#history.read(watcher, workMax);
+    const batch = this.#history.read(watcher, workMax, this.#bytesMaxFor(watcher));
     if (watcher.plan === null) this.#dropPlan(watcher);
     else this.#plans.add(watcher);
     if (batch === null) return false;

@@ -3,6 +3,7 @@ import { FilterType, type WatchCreateRequest } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { type KeyRange, keyRangeOf } from "../mvcc/key-range.ts";
 import {
+  type EventBatch,
   NO_WATCH_ID,
   type WatchId,
   type WatchNotice,
@@ -38,9 +39,11 @@ export interface CatchUpPlan {
   lastRevision: number;
   /** Where the lookup resumes. Null once it is complete and `slots` is sorted. */
   nextKey: ByteString | null;
-  slots: number[];
+  readonly slots: number[];
   /** Above this size, the newer half is dropped and looked up again later. */
   slotsMax: number;
+  /** Counts the size of the first revision. If that exceeds the limit, `slots` is incomplete. */
+  readonly atCursor: EventBatch;
   /** How many of `slots` were sent. */
   sent: number;
 }
