@@ -87,8 +87,9 @@ export async function changeOneKey(run: LimitedRun, count: number): Promise<void
     })),
   );
   await run.phase("deletes", () => run.send(KV.DeleteRange, count, () => ({ key, prevKv: true })));
+  const from = (await run.revision()) - 2 * count;
   await run.phase("compactions", () =>
-    run.send(KV.Compact, count, (at) => ({ revision: at + 1, physical: true })),
+    run.send(KV.Compact, count, (at) => ({ revision: from + at, physical: true })),
   );
   await run.phase("alarms", () =>
     run.send(Maintenance.Alarm, count, (at) => ({
@@ -137,8 +138,8 @@ export async function joinOneQueue(run: LimitedRun, count: number): Promise<void
   );
   const lease = leaseAt(0);
   await run.phase("campaigns", () => run.send(Election.Campaign, count, () => ({ name, lease })));
-  // Each lock took two revisions.
-  const leader = { name, key: keyAt(0), rev: 2 * count + 2, lease };
+  // Only the first campaign wrote.
+  const leader = { name, key: keyAt(0), rev: await run.revision(), lease };
   await run.phase("proclamations", () =>
     run.send(Election.Proclaim, count, (at) => ({ leader, value: bytes(`${at}`) })),
   );

@@ -60,6 +60,13 @@ export class LimitedRun implements AsyncDisposable {
     expect(member.running).toBe(true);
   }
 
+  /** The current revision of the first member. */
+  async revision(): Promise<number> {
+    const asked = { method: "POST", body: JSON.stringify({ key: btoa("-") }) };
+    const response = await fetch(`http://${this.member.endpoint}/v3/kv/range`, asked);
+    return Number(((await response.json()) as { header: { revision: string } }).header.revision);
+  }
+
   /** Makes `count` calls, which must all succeed. By default they are all in flight at once. */
   send<Init>(
     { path, request }: Method<Init>,
