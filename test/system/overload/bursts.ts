@@ -137,9 +137,8 @@ export async function joinOneQueue(run: LimitedRun, count: number): Promise<void
     Promise.all(Array.from({ length: count }, (_, at) => takeTurn(at))),
   );
   const lease = leaseAt(0);
+  const leader = { name, key: keyAt(0), rev: (await run.revision()) + 1, lease };
   await run.phase("campaigns", () => run.send(Election.Campaign, count, () => ({ name, lease })));
-  // Only the first campaign wrote.
-  const leader = { name, key: keyAt(0), rev: await run.revision(), lease };
   await run.phase("proclamations", () =>
     run.send(Election.Proclaim, count, (at) => ({ leader, value: bytes(`${at}`) })),
   );

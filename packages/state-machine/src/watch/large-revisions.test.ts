@@ -36,7 +36,8 @@ test("a watcher whose events of one revision exceed the limit is cancelled befor
 test("a watcher that catches up to an oversized revision gets the earlier ones, and then its whole size", () => {
   const responsesWith = (responseBytesMax: number) => {
     const member = new Member({ watch: { responseBytesMax } });
-    fill(member, 35_000, 1);
+    const put = (_: unknown, at: number) => ({ requestPut: { key: bytes(`k${at}`) } });
+    member.txn({ success: Array.from({ length: 35_000 }, put) });
     const startRevision = member.machine.revision + 1;
     member.put("other", "");
     member.put("kz", "the last key of the range");
