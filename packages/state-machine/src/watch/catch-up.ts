@@ -142,7 +142,10 @@ export class HistoryReader {
   }
 
   #readPlanned(watcher: Watcher, workMax: number, bytesMax: number): CatchUpBatch | null {
+    const { compactRevision } = this.#mvcc;
+    if (isCountOutdated(watcher, compactRevision)) watcher.plan = null;
     watcher.plan ??= {
+      compactRevision,
       lastRevision: this.#mvcc.revision,
       nextKey: watcher.key,
       slots: [],
@@ -182,7 +185,8 @@ export class HistoryReader {
       for (; slot !== NO_SLOT && revisions.main(slot) >= watcher.cursor;) {
         if (revisions.main(slot) === watcher.cursor) this.#addEvent(watcher, plan.atCursor, slot);
         // The watch will be cancelled, and a million slots could exhaust a small member's memory.
-        if (plan.atCursor.sizeBytes <= bytesMax) plan.slots.push(slot);
+        const isOversized = plan.atCursor.sizeBytes > bytesMax;
+        if (!isOversized && watcher.wants(revisions.isTombstone(slot))) plan.slots.push(slot);
         slot = revisions.older(slot);
       }
       if (plan.slots.length > plan.slotsMax) this.#shorten(plan, watcher.cursor);
@@ -238,6 +242,12 @@ export class HistoryReader {
     }
     return { batch: { events, throughRevision }, taken: at - start };
   }
+}
+
+/** A compaction at the cursor removes the previous pairs that an unfinished lookup has counted. */
+function isCountOutdated({ plan, cursor }: Watcher, compactRevision: number): boolean {
+  if (plan === null || plan.nextKey === null) return false;
+  return plan.compactRevision < cursor && compactRevision === cursor;
 }
 
 function isFull(events: EventBatch, count = events.count): boolean {

@@ -1,7 +1,12 @@
 // @module-tag watch
 // @module-tag needs/node
 
-import { WatchCreateRequest, type WatchCreateRequestInit, WatchResponse } from "@conclave/wire";
+import {
+  FilterType,
+  WatchCreateRequest,
+  type WatchCreateRequestInit,
+  WatchResponse,
+} from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { bytes, Member, type TestStream } from "../testing/member.ts";
 import { TurnBudget } from "../turn-budget.ts";
@@ -53,6 +58,36 @@ test("a watcher that catches up to an oversized revision gets the earlier ones, 
     { events: earlier!.events },
     { events: [], cancelReason: expect.stringContaining(`(${length} vs. 500000)`) },
   ]);
+});
+
+/** Deletes many keys of 100 bytes in one revision. */
+function memberAfterLargeDelete(responseBytesMax: number): Member {
+  const member = new Member({ watch: { responseBytesMax } });
+  const value = bytes("v".repeat(100));
+  const put = (_: unknown, at: number) => ({ requestPut: { key: bytes(`k${at}`), value } });
+  member.txn({ success: Array.from({ length: 20_000 }, put) });
+  member.delete("k", "l");
+  return member;
+}
+
+test("previous values that are compacted during the lookup do not count toward the limit", () => {
+  const member = memberAfterLargeDelete(1_000_000);
+  const { revision: startRevision, watchHub } = member.machine;
+  const stream = member.openStream();
+  stream.create("k", "l", { prevKv: true, startRevision });
+  for (let step = 0; step < 12; step += 1) expect(watchHub.catchUp(1_000)).toBe(true);
+  member.compact(startRevision);
+  expect(eventCounts(stream)).toEqual([20_000]);
+});
+
+test("a watcher that catches up does not collect the events that it filters out", () => {
+  const member = memberAfterLargeDelete(1_000_000);
+  const stream = member.openStream();
+  const startRevision = member.machine.revision;
+  stream.create("k", "l", { filters: [FilterType.NODELETE], startRevision });
+  using sort = vi.spyOn(Array.prototype, "sort");
+  expect(eventCounts(stream)).toEqual([]);
+  expect(sort.mock.contexts).toEqual([[]]);
 });
 
 test.each([0, 20_000])(

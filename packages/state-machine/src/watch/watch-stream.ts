@@ -37,6 +37,8 @@ export interface WatcherStream {
 export interface CatchUpPlan {
   /** The plan covers the revisions from the watcher's cursor to this one. */
   lastRevision: number;
+  /** That of the store when the lookup began. */
+  readonly compactRevision: number;
   /** Where the lookup resumes. Null once it is complete and `slots` is sorted. */
   nextKey: ByteString | null;
   readonly slots: number[];
