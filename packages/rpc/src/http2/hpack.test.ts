@@ -205,7 +205,7 @@ describe("encoder", () => {
     fc.constantFrom("field", "passingField", "secretField"),
   );
 
-  test("blocks survive a round trip, across table sizes", () => {
+  test("blocks survive a round trip, across table sizes", async () => {
     const blocks = fc.array(
       fc.record({
         fields: fc.array(field, { maxLength: 12 }),
@@ -213,7 +213,7 @@ describe("encoder", () => {
       }),
       { maxLength: 12 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(blocks, (all) => {
         const encoder = new HpackEncoder();
         const decoder = new HpackDecoder({ headerListBytesMax: 1e6, headerListPairsMax: 1e6 });

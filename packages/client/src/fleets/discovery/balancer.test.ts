@@ -180,12 +180,12 @@ const anyWeights = fc.array(fc.integer({ min: 1, max: 10 }), { minLength: 2, max
 
 test.each(balances)(
   "%s gives each endpoint its weight's share within 10 percent, at any concurrency",
-  (balance) => {
+  async (balance) => {
     const examples = [
       [5, 5, 1],
       [50, 1],
     ].flatMap((weights) => [1, 4, 100].map((each): [number[], number] => [weights, each]));
-    fc.assert(
+    await fc.assert(
       fc.property(anyWeights, fc.integer({ min: 1, max: 100 }), (weights, concurrency) => {
         const endpoints = weighted(weights);
         expectShares(newBalancer(endpoints, { balance }).balancer, endpoints, concurrency);
@@ -195,28 +195,31 @@ test.each(balances)(
   },
 );
 
-test.each(balances)("%s gives an endpoint its share back when its ejection ends", (balance) => {
-  const anyFailures = fc.array(fc.nat(), { minLength: 1, maxLength: 12 });
-  fc.assert(
-    fc.property(
-      anyWeights,
-      anyFailures,
-      fc.constantFrom(1, 2, 100),
-      (weights, failures, concurrency) => {
-        const endpoints = weighted(weights);
-        const { balancer, clock } = newBalancer(endpoints, { balance });
-        for (const at of failures) {
-          balancer.onFailure(endpoints[at % endpoints.length]!);
-          balancer.pick();
-          clock.advance(1_000);
-        }
-        while (endpoints.some((each) => balancer.isEjected(each))) clock.advance(1_000);
-        expectShares(balancer, endpoints, concurrency);
-      },
-    ),
-    { seed: testSeed(1), numRuns: 8 },
-  );
-});
+test.each(balances)(
+  "%s gives an endpoint its share back when its ejection ends",
+  async (balance) => {
+    const anyFailures = fc.array(fc.nat(), { minLength: 1, maxLength: 12 });
+    await fc.assert(
+      fc.property(
+        anyWeights,
+        anyFailures,
+        fc.constantFrom(1, 2, 100),
+        (weights, failures, concurrency) => {
+          const endpoints = weighted(weights);
+          const { balancer, clock } = newBalancer(endpoints, { balance });
+          for (const at of failures) {
+            balancer.onFailure(endpoints[at % endpoints.length]!);
+            balancer.pick();
+            clock.advance(1_000);
+          }
+          while (endpoints.some((each) => balancer.isEjected(each))) clock.advance(1_000);
+          expectShares(balancer, endpoints, concurrency);
+        },
+      ),
+      { seed: testSeed(1), numRuns: 8 },
+    );
+  },
+);
 
 test.each([[[1, 1, 1]], [[3, 2, 1]]])(
   "p2c sends few calls to a slow endpoint among the weights %j",

@@ -116,11 +116,11 @@ function play(
 describe("for any claims", () => {
   const picks = fc.array(fc.nat(20), { maxLength: 12 });
 
-  test("one pass over a queue finds the waiters and their obstacles", () => {
+  test("one pass over a queue finds the waiters and their obstacles", async () => {
     const anyClaims = fc.array(
       fc.oneof(...[EXCLUSIVE, shared, permits(1), permits(2)].map((claim) => fc.constant(claim))),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(anyClaims, (claims) => {
         const queue = queueOf(...claims);
         const waits = claims.map((claim, at) => obstacles(claim, queue.slice(0, at)));
@@ -133,8 +133,8 @@ describe("for any claims", () => {
     );
   });
 
-  test("an entry that waits in the newest part of a queue also waits in the whole queue", () => {
-    fc.assert(
+  test("an entry that waits in the newest part of a queue also waits in the whole queue", async () => {
+    await fc.assert(
       fc.property(anyPermits, fc.nat(12), (claims, from) => {
         const queue = queueOf(...claims);
         const waiters = waitersIn(queue);
@@ -144,8 +144,8 @@ describe("for any claims", () => {
     );
   });
 
-  test("a writer holds alone, and claims are granted in request order", () => {
-    fc.assert(
+  test("a writer holds alone, and claims are granted in request order", async () => {
+    await fc.assert(
       fc.property(anyReadWrite, picks, (claims, order) => {
         const granted = play(claims, order, (held) => {
           expect(held.length).toBeGreaterThan(0);
@@ -157,8 +157,8 @@ describe("for any claims", () => {
     );
   });
 
-  test("the limit on permits is never exceeded, and claims are granted in request order", () => {
-    fc.assert(
+  test("the limit on permits is never exceeded, and claims are granted in request order", async () => {
+    await fc.assert(
       fc.property(anyPermits, picks, (claims, order) => {
         const granted = play(claims, order, (held) => {
           expect(held.length).toBeGreaterThan(0);

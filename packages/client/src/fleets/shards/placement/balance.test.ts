@@ -66,15 +66,15 @@ const troubled = fleets({
 function holds(
   workers: fc.Arbitrary<BalancedWorker[]>,
   check: (shards: string[], before: BalancedWorker[], after: BalancedWorker[]) => void,
-): void {
+): Promise<void> {
   const property = fc.property(fc.nat(40).map(idsOf), workers, (shards, before) =>
     check(shards, before, balanced(shards, before)),
   );
-  fc.assert(property, { seed: testSeed(1), numRuns: 500 });
+  return fc.assert(property, { seed: testSeed(1), numRuns: 500 });
 }
 
-test("every shard is assigned once, unless all workers are full", () => {
-  holds(troubled, (shards, _, after) => {
+test("every shard is assigned once, unless all workers are full", async () => {
+  await holds(troubled, (shards, _, after) => {
     const assigned = after.flatMap((each) => each.shards);
     assert.equal(new Set(assigned).size, assigned.length);
     assert(assigned.every((id) => shards.includes(id)));
@@ -83,8 +83,8 @@ test("every shard is assigned once, unless all workers are full", () => {
   });
 });
 
-test("a balanced assignment does not change", () => {
-  holds(troubled, (shards, _, after) => {
+test("a balanced assignment does not change", async () => {
+  await holds(troubled, (shards, _, after) => {
     const again = balanced(shards, after);
     assert.deepEqual(
       again.map((each) => each.shards.toSorted()),
@@ -93,8 +93,8 @@ test("a balanced assignment does not change", () => {
   });
 });
 
-test("equal workers differ by at most one shard, and no balanced result moves fewer", () => {
-  holds(fleets({}), (shards, before, after) => {
+test("equal workers differ by at most one shard, and no balanced result moves fewer", async () => {
+  await holds(fleets({}), (shards, before, after) => {
     assert(Math.max(...sizes(after)) - Math.min(...sizes(after)) <= 1);
     const free = new Set(shards);
     const held = before.map((each) => ({
@@ -111,8 +111,8 @@ test("equal workers differ by at most one shard, and no balanced result moves fe
   });
 });
 
-test("no move would bring two workers closer to their weights", () => {
-  holds(weighted, (_, __, after) => {
+test("no move would bring two workers closer to their weights", async () => {
+  await holds(weighted, (_, __, after) => {
     for (const from of after.filter(({ shards }) => shards.length > 0)) {
       for (const to of after.filter(({ shards, capacity }) => shards.length < capacity)) {
         const last = (from.shards.length - 0.5) / from.weight;
@@ -122,8 +122,8 @@ test("no move would bring two workers closer to their weights", () => {
   });
 });
 
-test("a join moves shards only to the new worker, and a leave moves only those of the old one", () => {
-  holds(weighted, (shards, _, settled) => {
+test("a join moves shards only to the new worker, and a leave moves only those of the old one", async () => {
+  await holds(weighted, (shards, _, settled) => {
     const joined = balanced(shards, [...settled, worker("new")]);
     for (const [at, before] of settled.entries()) assert.deepEqual(lost(joined[at]!, before), []);
     const remaining = balanced(shards, settled.slice(1));
@@ -132,8 +132,8 @@ test("a join moves shards only to the new worker, and a leave moves only those o
   });
 });
 
-test("an unowned shard is not assigned where it fails if it has not failed on another worker", () => {
-  holds(
+test("an unowned shard is not assigned where it fails if it has not failed on another worker", async () => {
+  await holds(
     fleets({ weight: weights, failing: someIds(5).map((ids) => new Set(ids)) }),
     (_, __, after) => {
       for (const { shards, failing } of after) {
@@ -145,10 +145,10 @@ test("an unowned shard is not assigned where it fails if it has not failed on an
   );
 });
 
-test("trust gives no worker more than 1.5 times its share while others respond", () => {
+test("trust gives no worker more than 1.5 times its share while others respond", async () => {
   const standings = fc.constantFrom("trusted", "older", "young", "unknown", "silent");
   const newcomers = fleets({ shards: fc.constant([]), standing: standings, limit: fc.constant(0) });
-  holds(newcomers, (shards, _, after) => {
+  await holds(newcomers, (shards, _, after) => {
     const responding = after.filter(({ standing }) => !["unknown", "silent"].includes(standing));
     if (responding.length < 3) return;
     assert.equal(sum(sizes(responding)), shards.length);
@@ -180,8 +180,8 @@ test("without workers nothing is assigned", () => {
   expect(balance(idsOf(3), [], isEven).size).toBe(0);
 });
 
-test("a running shard moves only to a worker below its limit, on which it has not failed", () => {
-  holds(troubled, (shards, _, settled) => {
+test("a running shard moves only to a worker below its limit, on which it has not failed", async () => {
+  await holds(troubled, (shards, _, settled) => {
     const joiners = [
       worker("new", { limit: 0 }),
       worker("trial", { limit: 1, failing: new Set(["0"]) }),
