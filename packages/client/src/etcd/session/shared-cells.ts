@@ -76,7 +76,7 @@ export class SharedLease {
 
   /**
    * {@link renewals} without the cost of an atomic load, which a lock would pay for each check of
-   * its session. It may miss a renewal that is being written, which only makes the deadline earlier.
+   * its session. Missing a renewal that is being written only makes the deadline earlier.
    */
   get recentRenewals(): number {
     return this.#cells[RENEWALS]!;
