@@ -3,7 +3,7 @@ import { type Client, connect, type Lock, type Shard } from "@conclave/client";
 import { expect } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import type { ProcessCluster } from "../../support/process-cluster.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { PARTNER_RELEASES } from "../../support/releases.mjs";
 import { Witness } from "../../support/witness.ts";
 import { releasedSdk } from "../golden/releases.ts";
 import { startWith } from "./releases.ts";
@@ -19,8 +19,8 @@ type Sdk = (typeof SDKS)[number];
 type Recipe = (typeof RECIPES)[number];
 
 /**
- * A client of the last release and one of the current SDK, which keep sharing a lock, an election,
- * shards, a barrier and a queue. No call may fail.
+ * A client of the oldest supported SDK and one of the current SDK, which keep sharing a lock, an
+ * election, shards, a barrier and a queue. No call may fail.
  */
 export class MixedFleet implements AsyncDisposable {
   readonly #clients: Record<Sdk, Client>;
@@ -36,7 +36,7 @@ export class MixedFleet implements AsyncDisposable {
   readonly #jobs = { added: [] as string[], run: [] as string[] };
 
   static async start(open: (sdk: typeof connect) => Promise<Client>): Promise<MixedFleet> {
-    const older = await open(releasedSdk(LAST_RELEASE.version).sdk.connect);
+    const older = await open(releasedSdk(PARTNER_RELEASES[0]!.version).sdk.connect);
     const newer = await open(connect);
     const witnesses = [Witness.start(older, "older"), Witness.start(newer, "newer")] as const;
     return new MixedFleet({ older, newer }, await Promise.all(witnesses));

@@ -5,14 +5,16 @@ import { expect, onTestFailed, test } from "vitest";
 import { isInHistory } from "../../support/built-release.ts";
 import { separateHosts } from "../../support/hosts/network.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { releaseIndex } from "../../support/releases.mjs";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import { WITNESS_OPTIONS } from "../../support/witness.ts";
 import { MixedFleet } from "./mixed-fleet.ts";
 import { builtRelease, startWith } from "./releases.ts";
 import { SNAPSHOT_COUNT } from "./secured-cluster.ts";
 
-const missing = isInHistory(LAST_RELEASE.commit)
+/** The last release that served other machines without users. */
+const { commit } = releaseIndex.get("1.1.0");
+const missing = isInHistory(commit)
   ? missingOf([conclaveServer, separateHosts])
   : " (not in this clone's history)";
 
@@ -21,7 +23,7 @@ test.skipIf(missing !== "")(
   `an open cluster is upgraded, rolled back and upgraded again while both SDKs work${missing}`,
   { timeout: 900_000 },
   async () => {
-    const [previous, current] = [await builtRelease(LAST_RELEASE.commit), conclaveServer.path];
+    const [previous, current] = [await builtRelease(commit), conclaveServer.path];
     await using cluster = await ProcessCluster.start({
       members: 3,
       hasHosts: true,

@@ -5,7 +5,7 @@ import { type Client, connect, op } from "@conclave/client";
 import { expect, test, vi } from "vitest";
 import { builtRelease } from "../../support/built-release.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { releaseIndex } from "../../support/releases.mjs";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer } from "../../support/tools.ts";
 
@@ -85,10 +85,9 @@ test("leases fill the index too, and its holders can still renew and release", a
   await client.leases.grant("1m");
 });
 
-test("data of the last release beyond the limit is served, and a rollback ends the alarm", async () => {
-  const released = {
-    command: [process.execPath, await builtRelease(LAST_RELEASE.commit), "serve"],
-  };
+test("data of 1.1.0 beyond the limit is served, and a rollback ends the alarm", async () => {
+  const { commit } = releaseIndex.get("1.1.0");
+  const released = { command: [process.execPath, await builtRelease(commit), "serve"] };
   await using deployment = await ProcessCluster.start({ members: 3, ...released });
   const [name, other] = deployment.names as [string, string];
   const replace = async (settings: object): Promise<void> => {

@@ -6,12 +6,11 @@ import * as current from "@conclave/client";
 import { expect, test } from "vitest";
 import { releasedSdk } from "../../compat/golden/releases.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
 
 const JOBS = 400;
-const released = releasedSdk(LAST_RELEASE.version);
+const released = releasedSdk("1.1.0");
 
-test("queues of the current and the released SDK remember more ids than one lease may hold", {
+test("queues of the current SDK and of 1.1.0 remember more ids than one lease may hold", {
   timeout: 180_000,
 }, async () => {
   await using deployment = await ProcessCluster.start({
