@@ -186,7 +186,8 @@ export class HistoryReader {
         if (revisions.main(slot) === watcher.cursor) this.#addEvent(watcher, plan.atCursor, slot);
         // The watch will be cancelled, and a million slots could exhaust a small member's memory.
         const isOversized = plan.atCursor.sizeBytes > bytesMax;
-        if (!isOversized && watcher.wants(revisions.isTombstone(slot))) plan.slots.push(slot);
+        if (!watcher.wants(revisions.isTombstone(slot))) this.work += 1;
+        else if (!isOversized) plan.slots.push(slot);
         slot = revisions.older(slot);
       }
       if (plan.slots.length > plan.slotsMax) this.#shorten(plan, watcher.cursor);

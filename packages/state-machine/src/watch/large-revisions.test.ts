@@ -90,6 +90,35 @@ test("a watcher that catches up does not collect the events that it filters out"
   expect(sort.mock.contexts).toEqual([[]]);
 });
 
+test("the events that a watcher filters out count toward the work of a step", () => {
+  const member = new Member();
+  const put = (_: unknown, at: number) => ({ requestPut: { key: bytes(`k${at}`) } });
+  const startRevision = member.machine.revision + 1;
+  for (let round = 0; round < 100; round += 1) {
+    member.txn({ success: Array.from({ length: 100 }, put) });
+  }
+  const hub = member.machine.watchHub;
+  hub.afterLoad();
+  member.openStream().create("k", "l", { filters: [FilterType.NOPUT], startRevision });
+  let steps = 1;
+  while (hub.catchUp(1_000)) steps += 1;
+  expect(steps).toBeGreaterThan(5);
+});
+
+test("compacted previous values that were read for another watcher do not count toward the limit", () => {
+  const member = new Member({ watch: { responseBytesMax: 50_000 } });
+  fill(member, 100, 1_000);
+  member.delete("k", "l");
+  const startRevision = member.machine.revision;
+  const before = member.openStream();
+  before.create("k", "l", { prevKv: true, startRevision });
+  expect(before.take().at(-1)?.canceled).toBe(true);
+  member.compact(startRevision);
+  const after = member.openStream();
+  after.create("k", "l", { prevKv: true, startRevision });
+  expect(eventCounts(after)).toEqual([100]);
+});
+
 test.each([0, 20_000])(
   "earlier revisions do not count toward the limit of a watcher that catches up (%i other changes)",
   (others) => {

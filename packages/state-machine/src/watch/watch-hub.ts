@@ -220,6 +220,8 @@ export class WatchHub implements WatchRegistry {
   beforeCompaction(): void {
     this.sendPublished();
     this.#deliverHeld(new Set());
+    // The cached batches contain previous pairs that the compaction removes.
+    this.#history.reset();
   }
 
   /** Ends the hold that `onGroupNotified` requested. */
