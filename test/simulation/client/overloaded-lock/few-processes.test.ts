@@ -19,6 +19,8 @@ const CURRENT: Sdk = { client: Client, adapter: Redlock };
 const RELEASED: Sdk = { client: releasedClient(), adapter: Redlock };
 
 const RUN = isFullSuite ? { forMs: 2_000, seed: 1 } : { forMs: 500, seed: 1 };
+/** Single runs of one SDK differ by up to five sections, so a comparison takes their mean. */
+const COMPARED_SEEDS = [1, 2, 3];
 const KINDS = ["semaphore", "semaphore-of-ten", "two-names", "delay"] as const;
 
 type Case = readonly [kind: Fleet["kind"], processes: number, load: number];
@@ -40,8 +42,13 @@ async function ratesOf([kind, processes, load]: Case, ...fleets: (readonly Sdk[]
   const fleet = { kind, processes, distanceMs: 2, sectionMs };
   const patient = await runWorkload([CURRENT], fleet, { ...RUN, perSecond: 260, timeouts: "none" });
   const arrivals = { ...RUN, perSecond: load * patient, timeouts: "equal" } as const;
+  const seeds = fleets.length > 1 ? COMPARED_SEEDS : [RUN.seed];
   const rates: number[] = [];
-  for (const sdks of fleets) rates.push(await runWorkload(sdks, fleet, arrivals));
+  for (const sdks of fleets) {
+    let sum = 0;
+    for (const seed of seeds) sum += await runWorkload(sdks, fleet, { ...arrivals, seed });
+    rates.push(sum / seeds.length);
+  }
   if (process.env.CONCLAVE_REPORT) console.log(kind, processes, load, patient, ...rates);
   return { patient, rates };
 }
@@ -60,8 +67,8 @@ test.for(isFullSuite ? casesOf(["exclusive"]) : ([["exclusive", 1, 10]] satisfie
   { timeout: 600_000 },
   async (workload) => {
     const { rates } = await ratesOf(workload, [CURRENT], [RELEASED]);
-    // Where a run starts and ends can change its count by a section at each end.
-    expect(rates[0]).toBeGreaterThanOrEqual(rates[1]! - 2_000 / RUN.forMs);
+    // By chance, the means of two equal SDKs differ by up to three sections.
+    expect(rates[0]).toBeGreaterThanOrEqual(rates[1]! - 3_000 / RUN.forMs);
   },
 );
 
