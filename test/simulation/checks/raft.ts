@@ -73,14 +73,20 @@ export class RaftChecks {
 
   /**
    * R11: what it promised stays what it was, and it does not know: it may say nothing any more; until its leader has refused it, nothing
-   * that promises anything.
+   * that promises anything. A leader's snapshot replaces the lost entries, so the member may acknowledge it and what follows.
    */
   #silence({ name, forgot }: SimulatedMember, raft: Raft): void {
     const takeReady = raft.takeReady.bind(raft);
+    let replacedThrough = Number.POSITIVE_INFINITY;
+    const isReplaced = (message: Message): boolean =>
+      message.type === "append-response" && message.index >= replacedThrough;
     raft.takeReady = () => {
       const ready = takeReady();
+      replacedThrough = Math.min(replacedThrough, ready?.snapshot?.index ?? replacedThrough);
       const said = [...(ready?.messages ?? []), ...(ready?.durableMessages ?? [])];
-      const bad = said.find((message) => forgot === "starts" || isPromise(message));
+      const bad = said.find(
+        (each) => forgot === "starts" || (isPromise(each) && !isReplaced(each)),
+      );
       check(bad === undefined, () => `R11: ${name} says ${bad?.type}, and forgot what it promised`);
       return ready;
     };
