@@ -43,6 +43,14 @@ test.each([
   expect(errorOf(refusal)).toMatchObject({ code, outcome });
 });
 
+test.each([
+  ["context deadline exceeded", "TIMEOUT"],
+  ["context canceled", "UNAVAILABLE"],
+])("a range that etcd 3.5 interrupts with %j is %s", (cause, code) => {
+  const message = `rangeKeys: context cancelled: ${cause}`;
+  expect(errorOf({ code: Status.UNKNOWN, message }).code).toBe(code);
+});
+
 // The quota is checked again at apply time, which may apply the write and then report no space.
 test("a write that exceeded the space quota may have been applied", () => {
   expect(errorOf(EtcdErrors.noSpace)).toMatchObject({ code: "NO_SPACE", outcome: "unknown" });

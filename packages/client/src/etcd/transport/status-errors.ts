@@ -64,6 +64,9 @@ const ERROR_BY_TEXT: ReadonlyMap<string, Meaning> = new Map([
   // etcd 3.4 sends Go's context errors without their codes. A cancellation that we did not request comes from a proxy or a stopping server.
   ["context deadline exceeded", inDoubt("TIMEOUT")],
   ["context canceled", inDoubt("UNAVAILABLE")],
+  // etcd 3.5 does the same for a range that it has begun to read, and adds a prefix.
+  ["rangeKeys: context cancelled: context deadline exceeded", inDoubt("TIMEOUT")],
+  ["rangeKeys: context cancelled: context canceled", inDoubt("UNAVAILABLE")],
   // etcd's gRPC proxy drops the code of this one.
   [EtcdErrors.permissionDenied.message, refused("PERMISSION_DENIED")],
   [EtcdErrors.noPasswordUser.message, refused("UNAUTHENTICATED")],
