@@ -2,6 +2,9 @@
 // @module-tag needs/processes
 
 import { spawnSync } from "node:child_process";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { dayAndMachine } from "../../support/page-section.ts";
 
@@ -38,11 +41,14 @@ interface TestResult {
 /** One row for each test on real file systems, including skipped tests. */
 function fileSystemRows(): readonly string[] {
   const paths = ON_FILE_SYSTEMS.map((name) => `test/system/disks/${name}.test.ts`);
-  const args = ["vitest", "run", ...paths, "--reporter=json"];
+  using directory = mkdtempDisposableSync(join(tmpdir(), "conclave-disks-"));
+  const file = join(directory.path, "report.json");
+  const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${file}`];
+  const args = ["vitest", "run", ...paths, ...reporters];
   const { stdout, status } = spawnSync("npx", args, { encoding: "utf8" });
-  expect(status, stdout.slice(0, 10_000)).toBe(0);
+  expect(status, problemsIn(stdout)).toBe(0);
   const { testResults }: { testResults: readonly { assertionResults: readonly TestResult[] }[] } =
-    JSON.parse(stdout.slice(stdout.indexOf("{")));
+    JSON.parse(readFileSync(file, "utf8"));
   const reported = testResults.flatMap(({ assertionResults }) => assertionResults);
   expect(reported.length).toBeGreaterThan(ON_FILE_SYSTEMS.length);
   return reported.map(({ fullName, status, duration = 0 }) => {
