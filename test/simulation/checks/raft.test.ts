@@ -104,13 +104,18 @@ describe("a member's claims about its durable state", () => {
     expect(() => drain(raft)).toThrow("R11: m1 says append-response, and forgot what it promised");
   });
 
-  test("R11: accepts the acknowledgement of a snapshot that replaces the lost entries", () => {
-    const { boot, forget } = checked();
-    forget(1n, "entries");
-    const raft = boot(1n);
-    const snapshot = { index: 9, term: 1, membership: raft.membership };
-    raft.step({ type: "install-snapshot", from: 2n, to: 1n, term: 1, snapshot });
-    expect(drain(raft).messages).toMatchObject([{ type: "append-response", index: 9 }]);
+  test("R11: accepts the acknowledgement of a snapshot only if it replaces all lost entries", () => {
+    const install = (index: number): Raft => {
+      const { boot, forget } = checked();
+      boot(1n, { log: [1, 1, 1] });
+      forget(1n, "entries");
+      const raft = boot(1n);
+      const snapshot = { index, term: 1, membership: raft.membership };
+      raft.step({ type: "install-snapshot", from: 2n, to: 1n, term: 1, snapshot });
+      return raft;
+    };
+    expect(drain(install(3)).messages).toMatchObject([{ type: "append-response", index: 3 }]);
+    expect(() => drain(install(2))).toThrow("R11: m1 says append-response");
   });
 
   test("R11: detects two votes in one term, regardless of their recipients", () => {

@@ -1,6 +1,7 @@
 import {
   ClusterInvariants,
   checkMember,
+  type LogIndex,
   type MemberId,
   type Message,
   type Raft,
@@ -52,7 +53,7 @@ export class RaftChecks {
     const { recovered } = member;
     const followed = this.#follow(member);
     if (member.forgot !== null) {
-      this.#silence(member, raft);
+      this.#silence(member, raft, followed.durable.lastIndexMax);
       return;
     }
     followed.raft = raft;
@@ -73,16 +74,18 @@ export class RaftChecks {
 
   /**
    * R11: what it promised stays what it was, and it does not know: it may say nothing any more; until its leader has refused it, nothing
-   * that promises anything. A leader's snapshot replaces the lost entries, so the member may acknowledge it and what follows.
+   * that promises anything. A leader's snapshot that reaches `lostThrough` replaces the lost entries, so the member may acknowledge it
+   * and what follows.
    */
-  #silence({ name, forgot }: SimulatedMember, raft: Raft): void {
+  #silence({ name, forgot }: SimulatedMember, raft: Raft, lostThrough: LogIndex): void {
     const takeReady = raft.takeReady.bind(raft);
     let replacedThrough = Number.POSITIVE_INFINITY;
     const isReplaced = (message: Message): boolean =>
       message.type === "append-response" && message.index >= replacedThrough;
     raft.takeReady = () => {
       const ready = takeReady();
-      replacedThrough = Math.min(replacedThrough, ready?.snapshot?.index ?? replacedThrough);
+      const installed = ready?.snapshot?.index ?? -1;
+      if (installed >= lostThrough) replacedThrough = Math.min(replacedThrough, installed);
       const said = [...(ready?.messages ?? []), ...(ready?.durableMessages ?? [])];
       const bad = said.find(
         (each) => forgot === "starts" || (isPromise(each) && !isReplaced(each)),
