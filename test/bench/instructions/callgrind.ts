@@ -77,10 +77,11 @@ export class WorkCounter {
     this.#samples.push({ counts, instructions, allocatedBytes });
   }
 
-  /** The lowest sample. A deoptimization or a full collection raises others by up to a half. */
+  /** The lowest of each figure. A deoptimization or a full collection raises it by up to a half. */
   finish(pid: number): Work {
     const sorted = this.#samples.toSorted((a, b) => a.instructions - b.instructions);
-    const { counts, instructions, allocatedBytes } = sorted[0]!;
+    const { counts, instructions } = sorted[0]!;
+    const allocatedBytes = Math.min(...sorted.map((sample) => sample.allocatedBytes));
     const namesPath = `/tmp/perf-${pid}.map`; // V8 chooses this path
     const byFunction = instructionsByFunction(counts, readFileSync(namesPath, "utf8"));
     rmSync(namesPath);
