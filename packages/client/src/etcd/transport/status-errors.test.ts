@@ -8,7 +8,7 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { expect, test } from "vitest";
 import { CompactedError } from "../../support/errors/errors.ts";
 import { statusOf } from "../../testing/scripted-caller.ts";
-import { type Effect, errorOfStatus } from "./status-errors.ts";
+import { type Effect, errorOfStatus, remoteCancelAsOutage } from "./status-errors.ts";
 import { mayRetry } from "./transport.ts";
 
 const PATH = "/etcdserverpb.KV/Put";
@@ -44,11 +44,20 @@ test.each([
 });
 
 test.each([
-  ["context deadline exceeded", "TIMEOUT"],
-  ["context canceled", "UNAVAILABLE"],
-])("a range that etcd 3.5 interrupts with %j is %s", (cause, code) => {
-  const message = `rangeKeys: context cancelled: ${cause}`;
-  expect(errorOf({ code: Status.UNKNOWN, message }).code).toBe(code);
+  "",
+  "rangeKeys: context cancelled: ",
+  "applyTxn: failed Range: rangeKeys: context cancelled: ",
+])("a call that etcd interrupts is TIMEOUT only at its deadline (prefix %j)", (prefix) => {
+  const errorAfter = (elapsedMs: number, cause: string) => {
+    const received = statusOf(Status.UNKNOWN, prefix + cause);
+    const status = remoteCancelAsOutage(received, { timeoutMs: 100 }, elapsedMs);
+    return errorOfStatus(status, "once", PATH);
+  };
+  const timeout = { code: "TIMEOUT", outcome: "unknown" };
+  const outage = { code: "UNAVAILABLE", outcome: "unknown" };
+  expect(errorAfter(100, "context deadline exceeded")).toMatchObject(timeout);
+  expect(errorAfter(100, "context canceled")).toMatchObject(timeout);
+  expect(errorAfter(99, "context canceled")).toMatchObject(outage);
 });
 
 // The quota is checked again at apply time, which may apply the write and then report no space.

@@ -64,9 +64,6 @@ const ERROR_BY_TEXT: ReadonlyMap<string, Meaning> = new Map([
   // etcd 3.4 sends Go's context errors without their codes. A cancellation that we did not request comes from a proxy or a stopping server.
   ["context deadline exceeded", inDoubt("TIMEOUT")],
   ["context canceled", inDoubt("UNAVAILABLE")],
-  // etcd 3.5 does the same for a range that it has begun to read, and adds a prefix.
-  ["rangeKeys: context cancelled: context deadline exceeded", inDoubt("TIMEOUT")],
-  ["rangeKeys: context cancelled: context canceled", inDoubt("UNAVAILABLE")],
   // etcd's gRPC proxy drops the code of this one.
   [EtcdErrors.permissionDenied.message, refused("PERMISSION_DENIED")],
   [EtcdErrors.noPasswordUser.message, refused("UNAUTHENTICATED")],
@@ -80,6 +77,12 @@ const ERROR_BY_TEXT: ReadonlyMap<string, Meaning> = new Map([
   [EtcdErrors.userEmpty.message, TOKEN_REFUSED],
   [EtcdErrors.authOldRevision.message, TOKEN_REFUSED],
 ]);
+
+/** etcd 3.5 wraps the context's error if it has begun to read a range, and again in a transaction. */
+function unwrappedTextOf({ code, message }: CallStatus): string {
+  if (code !== Status.UNKNOWN) return message;
+  return /rangeKeys: context cancelled: (.*)$/.exec(message)?.[1] ?? message;
+}
 
 /** Whether a new token may help. The server checks the token first, so the call was not applied. */
 export const isTokenRefusal = ({ message }: Pick<CallStatus, "message">): boolean =>
@@ -152,7 +155,7 @@ function outcomeOf(status: CallStatus, requestBytes: number): Outcome {
 
 /**
  * Reports a call that the server or a proxy has cancelled as an outage. Recent versions of
- * grpc-go reset a stream at its deadline, which can be before the client's own timer has fired.
+ * grpc-go cancel a call at its deadline, which can be before the client's own timer has fired.
  * A channel that closes cancels only the calls that it has not sent.
  */
 export function remoteCancelAsOutage(
@@ -160,7 +163,9 @@ export function remoteCancelAsOutage(
   { signal, timeoutMs = Number.POSITIVE_INFINITY }: CallOptions,
   elapsedMs: number,
 ): CallStatus {
-  if (status.code !== Status.CANCELLED) return status;
+  if (status.code !== Status.CANCELLED && unwrappedTextOf(status) !== "context canceled") {
+    return status;
+  }
   if (signal?.aborted || !status.mayHaveReachedServer) return status;
   if (elapsedMs < timeoutMs) return { ...status, code: Status.UNAVAILABLE };
   return { ...status, code: Status.DEADLINE_EXCEEDED, message: "context deadline exceeded" };
@@ -178,8 +183,8 @@ export function errorOfStatus(
   requestBytes = 0,
   wording: Wording = SDK_WORDING,
 ): ConclaveError {
-  const meaning =
-    ERROR_BY_TEXT.get(status.message) ?? ERROR_BY_LIMIT.get(status.message.split(":", 1)[0]);
+  const text = unwrappedTextOf(status);
+  const meaning = ERROR_BY_TEXT.get(text) ?? ERROR_BY_LIMIT.get(text.split(":", 1)[0]);
   const code = meaning?.code ?? codeOf(status);
   const known = status.mayHaveReachedServer ? meaning?.outcome : "not-applied";
   const outcome = effect === "read" ? "not-applied" : (known ?? outcomeOf(status, requestBytes));
