@@ -1,7 +1,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { systemClock } from "@conclave/base";
-import { decodeMembershipEntry, type Entry } from "@conclave/raft";
+import type { Entry } from "@conclave/raft";
 import {
   CommandBatch,
   CommandKind,
@@ -12,6 +12,8 @@ import {
   StateMachine,
   type StateMachineOptions,
 } from "@conclave/state-machine";
+import { applyEntry } from "../../../packages/server/src/member/state/apply-entry.ts";
+import { decodeRestartEntry } from "../../../packages/server/src/member/state/restart-revision.ts";
 import { verifiedSnapshot } from "../../../packages/server/src/member/state/verified-snapshot.ts";
 import { profileOf } from "../../../packages/server/src/storage/data-directory.ts";
 import { nodeDisk } from "../../../packages/server/src/storage/disk/node-disk.ts";
@@ -162,22 +164,15 @@ function applyAll(machine: StateMachine, entries: readonly Entry[]): Digests {
   return digests;
 }
 
-/** As the server's RaftDriver does it. */
-function apply(machine: StateMachine, { index, term, kind, data }: Entry): void {
-  const observer = { onResult: () => {} };
-  if (kind === "command") {
-    if (!reencoded(data).equals(data)) {
-      throw new Error(
-        `entry ${index} is encoded differently now; a member of its release would misread it`,
-      );
-    }
-    machine.apply({ index, term, data }, observer);
-    return;
+function apply(machine: StateMachine, entry: Entry): void {
+  const { index, kind, data } = entry;
+  const isBatch = kind === "command" && decodeRestartEntry(data) === null;
+  if (isBatch && !reencoded(data).equals(data)) {
+    throw new Error(
+      `entry ${index} is encoded differently now; a member of its release would misread it`,
+    );
   }
-  const { change, id, context, membership } = decodeMembershipEntry(data);
-  const memberIds = [...membership.voters, ...membership.learners];
-  const command = { change, id, context, memberIds };
-  machine.apply({ index, term, data: new Uint8Array(0), membership: command }, observer);
+  applyEntry(machine, entry, { onResult: () => {} });
 }
 
 /** Re-encodes the commands of an entry as a current leader would send them to a member of any release. */
