@@ -48,6 +48,9 @@ export const RECIPES: Readonly<Record<string, (client: Client, open: Open) => Pr
     leaveWaiting((await open()).locks.acquireFor("export", "1h"));
     await until(async () => (await client.locks.query("export")).pending.length === 1);
   },
+  async ownedLocks(client) {
+    await client.locks.acquireFor("seat", "1h", { owner: "cart-7" });
+  },
   async elections(client) {
     await client.election("text").campaign({ value: "10.0.0.1:80" });
     await client.election("json").campaign({ value: { zone: "a" } });
@@ -60,6 +63,11 @@ export const RECIPES: Readonly<Record<string, (client: Client, open: Open) => Pr
     leaveWaiting(pair.arriveAndWait());
     await until(async () => (await pair.waiting()) === 1);
     await client.barrier("phase", { parties: 1 }).enter();
+  },
+  async barrierSteps(client) {
+    const pair = client.barrier("pair", { parties: 2 });
+    leaveWaiting(pair.arriveAndWait({ by: "eu", step: "load" }));
+    await until(async () => (await pair.waiting()) === 1);
   },
   async latches(client) {
     await client.latch("counted", { count: 3 }).countDown();
