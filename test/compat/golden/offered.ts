@@ -51,7 +51,9 @@ export async function offeredToday(checkout: string): Promise<Offered> {
       }),
     ),
     acceptedArguments: [...foreignFlags].flatMap(([name, { inertValues }]) =>
-      (inertValues === "any" ? ["any"] : inertValues).map((value) => `--${name}=${value}`),
+      (inertValues === "any" ? ["any"] : inertValues)
+        .map((value) => `--${name}=${value}`)
+        .filter(isAccepted),
     ),
     defaults: Object.fromEntries(
       Object.entries(serverDefaults).map(([name, value]) => [name, JSON.stringify(value)]),
