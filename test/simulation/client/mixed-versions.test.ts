@@ -13,14 +13,17 @@ import { PARTNER_RELEASES } from "../../support/releases.mjs";
 import { CURRENT_NEST_SDK, type NestSdk, releasedNestSdk } from "./deploy-nest-host.ts";
 import { releasedClient, releasedRedlock } from "./released-sdks.ts";
 
-type Mixture = [title: string, adapter: typeof Redlock, client: typeof Client];
+type Mixture = [title: string, adapter: typeof Redlock, client: typeof Client, version: string];
 
 const mixtures = PARTNER_RELEASES.flatMap(({ version }): Mixture[] => [
-  [`the Redlock of ${version} with the current client`, releasedRedlock(version), Client],
-  [`the current Redlock with a client of ${version}`, Redlock, releasedClient(version)],
+  [`the Redlock of ${version} with the current client`, releasedRedlock(version), Client, version],
+  [`the current Redlock with a client of ${version}`, Redlock, releasedClient(version), version],
 ]);
 
-describe.each(mixtures)("%s", (_, adapterType, clientType) => {
+describe.each(mixtures)("%s", (_, adapterType, clientType, version) => {
+  // If either part is of 1.1.0, a shutdown aborts signals and refuses other callers at once.
+  const stopsAtOnce = version === "1.1.0";
+
   test("acquires, extends and releases, and a shutdown waits for that", () =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.clientOfType(clientType);
@@ -28,7 +31,9 @@ describe.each(mixtures)("%s", (_, adapterType, clientType) => {
       const lock = await (await redlock.acquire(["a"], 60_000)).extend(60_000);
       const startedMs = sim.nowMs;
       const closing = client.close({ grace: "20s" });
-      await expect(redlock.acquire(["b"], 60_000)).rejects.toThrow();
+      const other = redlock.acquire(["b"], 60_000);
+      if (stopsAtOnce) await expect(other).rejects.toThrow();
+      else await (await other).release();
       await sim.sleep("3s");
       await lock.release();
       await closing;
@@ -52,7 +57,7 @@ describe.each(mixtures)("%s", (_, adapterType, clientType) => {
       });
       await sim.sleep("1s");
       await Promise.all([running, client.close({ grace: "10s" })]);
-      expect(events).toEqual(["aborted: true", "recorded", "refused"]);
+      expect(events).toEqual([`aborted: ${stopsAtOnce}`, "recorded", "refused"]);
     }));
 });
 
