@@ -130,8 +130,10 @@ test.each(testSeeds(201, 1))(
         await sim.restart(0);
         await sim.sleep("5s");
         await schedule.close();
-        // The history, the definition and the floor.
-        expect(await client.kv.count({ prefix: "" })).toBeLessThanOrEqual(12);
+        const { items } = await client.kv.getAll({ prefix: "" });
+        const retrying = items.filter(({ text }) => text.includes('"state":"due"'));
+        // The history, the definition, the floor, and the marker of each run that awaits its retry.
+        expect(items.length).toBeLessThanOrEqual(12 + retrying.length);
         await client.close();
       }
       const scheduled = book.moments.filter((moment) => moment.endsWith(":00:00"));
