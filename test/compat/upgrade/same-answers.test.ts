@@ -82,10 +82,14 @@ function randomRequests(seed: number): Request[] {
 
 /** The responses of a new member. Its ids are derived from its ports. */
 async function answersOf(
-  command: readonly string[],
+  program: string,
   [clientPort = 0, peerPort = 0]: readonly number[],
   requests: readonly Request[],
 ): Promise<string[]> {
+  // Under this name, the revisions start at 1.
+  const etcd = join(await temporaryDirectory(), "etcd");
+  await symlink(program, etcd);
+  const command = [process.execPath, etcd];
   const settings = { clientPort, peerPort, initialCluster: `m1=http://127.0.0.1:${peerPort}` };
   await using cluster = await ProcessCluster.start({
     each: () => ({ ...settings, command }),
@@ -106,13 +110,9 @@ for (const { version, commit, missing } of RELEASES) {
       const seed = testSeed(1);
       printReplayOnFailure(seed);
       const requests = randomRequests(seed);
-      const command = [process.execPath, await builtRelease(commit), "serve"];
       const ports = await freePorts(2);
-      const released = await answersOf(command, ports, requests);
-      // Under this name, the revisions start at 1 too.
-      const etcd = join(await temporaryDirectory(), "etcd");
-      await symlink(conclaveServer.path, etcd);
-      const today = await answersOf([process.execPath, etcd], ports, requests);
+      const released = await answersOf(await builtRelease(commit), ports, requests);
+      const today = await answersOf(conclaveServer.path, ports, requests);
       for (const [at, { path, body }] of requests.entries()) {
         expect(today[at], `${path} ${Buffer.from(body).toString("hex")}`).toBe(released[at]);
       }
