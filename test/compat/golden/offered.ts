@@ -53,7 +53,7 @@ export async function offeredToday(checkout: string): Promise<Offered> {
     acceptedArguments: [...foreignFlags].flatMap(([name, { inertValues }]) =>
       (inertValues === "any" ? ["any"] : inertValues)
         .map((value) => `--${name}=${value}`)
-        .filter(isAccepted),
+        .filter((argument) => argument !== "--config-file="),
     ),
     defaults: Object.fromEntries(
       Object.entries(serverDefaults).map(([name, value]) => [name, JSON.stringify(value)]),

@@ -131,7 +131,7 @@ test.each(testSeeds(201, 1))(
         await sim.sleep("5s");
         await schedule.close();
         const { items } = await client.kv.getAll({ prefix: "" });
-        const retrying = items.filter(({ text }) => text.includes('"state":"due"'));
+        const retrying = items.filter(({ text }) => /"state":"due","attempt":[1-9]/.test(text));
         // The history, the definition, the floor, and the marker of each run that awaits its retry.
         expect(items.length).toBeLessThanOrEqual(12 + retrying.length);
         await client.close();
