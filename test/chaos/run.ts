@@ -153,7 +153,7 @@ function reportOf(
     faults: Object.fromEntries(faults.counts),
     operations: answered.length + reads.length + leases.length,
     unknown: writes.filter(({ revision, isRefused }) => revision === 0 && !isRefused).length,
-    revisions: context.holds.changes.at(-1)?.revision ?? 0,
+    revisions: new Set(context.holds.changes.map(({ revision }) => revision)).size,
     eventsWatched: context.holds.watches.reduce((sum, { delivered }) => sum + delivered.length, 0),
     holds: context.holds.holds.length,
     grants: context.operations.grants.length,

@@ -66,7 +66,7 @@ export function verify(
   seenMs: (revision: number) => number,
 ): void {
   const states = new LedgerStates(ledger);
-  countChecked("model", states.lastRevision - 1);
+  countChecked("model", new Set(ledger.map(({ revision }) => revision)).size);
   const { writes, reads, leases } = operations;
   // The SDK writes the keys of locks and elections, and their values may repeat.
   const own = ledger.filter(({ key }) => isOwn(key));
