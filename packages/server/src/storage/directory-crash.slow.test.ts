@@ -56,11 +56,13 @@ function checkPromises(storage: MemberStorage, { trace, at, where }: Cut): void 
   const content = candidates.find((each) => isSameLog(recovered, each));
   expect(content, `${where}: not what was appended up to ${least}..${most}`).toBeDefined();
   const term = hardState?.term ?? 0;
-  expect(term, `${where}: a term is forgotten`).toBeGreaterThanOrEqual(
-    candidates[0]?.hardState?.term ?? 0,
-  );
-  // The fixture votes once per term, for the member whose id is the term.
-  expect(hardState?.vote ?? 0n, `${where}: a vote is forgotten`).toBe(BigInt(term));
+  const promisedTerm = candidates[0]?.hardState?.term ?? 0;
+  expect(term, `${where}: a term is forgotten`).toBeGreaterThanOrEqual(promisedTerm);
+  // The fixture votes once per term, for the member whose id is the term. An interrupted install
+  // can leave the snapshot's term before any vote in it was acknowledged.
+  const isTermOfSnapshot = term > promisedTerm && term === floor?.term && entries.length === 0;
+  const votes = isTermOfSnapshot ? [BigInt(term), 0n] : [BigInt(term)];
+  expect(votes, `${where}: a vote is forgotten`).toContain(hardState?.vote ?? 0n);
   expect(entries[0]?.index ?? (floor?.index ?? 0) + 1, where).toBe((floor?.index ?? 0) + 1);
   expect(hardState?.commit ?? 0, where).toBeLessThanOrEqual(lastIndexOf(recovered));
   expect(store.appliedIndex, where).toBe(appliedIndex);
