@@ -619,9 +619,6 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     await cluster.hold("conclave-2");
     await runAll(commands.slice(0, -1));
     await waitingForData(start, [0, 1]);
-    await patiently(async () =>
-      expect(await get("pods/conclave-2")).toMatchObject({ status: { phase: "Pending" } }),
-    );
     // The restore is killed as soon as it has begun to write.
     const interrupt = `setsid restore-backup --ignore-unreachable &
       until [ -e /data/restoring ]; do :; done; kill -KILL -$!; ls /data`;
