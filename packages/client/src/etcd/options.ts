@@ -13,6 +13,7 @@ import {
   type SessionOptions,
 } from "./session/session-options.ts";
 import type { WorkerConnection } from "./session/shared-cells.ts";
+import { noThreadError, whyUnusable } from "./session/standby.ts";
 import type { OpenTransport, TlsOptions } from "./transport/h2.ts";
 import { type AuthOptions, checkAuthOptions } from "./transport/tokens.ts";
 import type { TransportDefaults } from "./transport/transport.ts";
@@ -98,13 +99,13 @@ export function checkConnectOptions(options: ConnectOptions): void {
 export interface ClientSettings {
   readonly namespace: Bytes;
   readonly session: ResolvedSessionOptions;
-  /** The connection settings for a keep-alive worker, or null if a worker cannot be used. */
+  /** The connection settings for the standby thread, or null if it cannot be used. */
   readonly worker: WorkerConnection | null;
   readonly transport: TransportDefaults;
 }
 
 /**
- * @param worker the connection settings for a keep-alive worker, or null if a worker cannot be used
+ * @param worker the connection settings for the standby thread, or null if it cannot be used
  * @param endpoints the client's endpoints, if known
  * @throws RangeError or TypeError that names the invalid option
  */
@@ -124,7 +125,8 @@ export function clientSettings(
   checkBytes(namespace, "namespace");
   const session = resolveSessionOptions(options.session ?? {});
   if (options.auth !== undefined) checkAuthOptions(options.auth);
-  if (session.keepalive === "worker") checkWorkerConnection(worker);
+  const why = session.keepalive === "worker" ? whyUnusable(worker) : null;
+  if (why !== null) throw new TypeError(noThreadError(why).message);
   return {
     namespace,
     session,
@@ -146,15 +148,3 @@ export function clientSettings(
   };
 }
 
-function checkWorkerConnection(worker: WorkerConnection | null): void {
-  if (worker === null) {
-    throw new TypeError('session.keepalive: "worker" requires the default transport');
-  }
-  try {
-    if (worker.tls !== undefined) structuredClone(worker.tls);
-  } catch (cause) {
-    const message =
-      'tls: functions and contexts cannot be passed to a worker thread (keepalive: "worker")';
-    throw new TypeError(message, { cause });
-  }
-}

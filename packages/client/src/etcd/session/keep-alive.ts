@@ -2,6 +2,7 @@ import { Lease, type LeaseKeepAliveRequestInit, type LeaseKeepAliveResponse } fr
 import type { ConclaveError } from "../../support/errors/errors.ts";
 import type { MessageHandler, MessageStream } from "../transport/message-stream.ts";
 import type { StreamOptions, Transport } from "../transport/transport.ts";
+import type { Obstacle } from "./stall-cause.ts";
 
 /** A newly granted lease. */
 export interface LeaseToKeep {
@@ -33,17 +34,12 @@ export interface KeepAliveListener {
   onFailed(error: ConclaveError): void;
   /** The server reports that the lease no longer exists. No notification follows. */
   onGone(): void;
-  /** The worker detected a restore and stopped renewing. No notification follows. */
-  onRestored?(): void;
 }
 
 /** Renews one lease. It never gives up: its owner stops it at the deadline. */
 export interface KeepAlive {
-  /**
-   * Returns the latest renewal acknowledged since the previous call, possibly by a worker while this thread was busy.
-   * Returns `"stalled"` if this thread exceeded the stall limit, in which case the lease is no longer renewed.
-   */
-  takeUpdate(): Renewal | "stalled" | null;
+  /** Returns the latest renewal acknowledged since the previous call, possibly by the standby thread while this one was busy. */
+  takeUpdate(): Renewal | null;
   /**
    * A lease that is found to have run out after this time did so because the renewing thread was
    * blocked. Before it, the renewals had their chance and were not answered. Monotonic ms.
@@ -56,6 +52,8 @@ export interface KeepAlive {
    * Monotonic ms.
    */
   protect?(untilMs: number): void;
+  /** Only with a thread: why that has missed a renewal; null if it has not run either. */
+  obstacle?(): Obstacle | null;
   /** Only with a thread: starts or stops renewing another lease after each renewal of this one. */
   setCompanion?(leaseId: bigint, isRenewed: boolean): void;
   stop(): void;

@@ -13,10 +13,10 @@ test("a session is protected from its first lock or job until the end of the las
   expect(changes).toEqual([FOREVER, UNPROTECTED]);
 });
 
-test("the earliest limit applies until its work ends", () => {
+test("the latest limit applies until its work ends", () => {
   const changes: number[] = [];
   const protections = new Protections((untilMs) => changes.push(untilMs));
-  const ends = [FOREVER, 30, 10, 20].map((untilMs) => protections.add(untilMs));
-  for (const at of [3, 2, 1, 0]) ends[at]!();
-  expect(changes).toEqual([FOREVER, 30, 10, 30, FOREVER, UNPROTECTED]);
+  const ends = [10, 30, FOREVER, 20].map((untilMs) => protections.add(untilMs));
+  for (const at of [2, 1, 3, 0]) ends[at]!();
+  expect(changes).toEqual([10, 30, FOREVER, 30, 20, 10, UNPROTECTED]);
 });

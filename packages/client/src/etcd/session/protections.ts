@@ -7,12 +7,13 @@ interface Limit {
   readonly untilMs: number;
 }
 
-/** The locks and jobs of one session, for which it is renewed while the event loop is blocked. */
+/** The locks, jobs and phases of one session, for which it is renewed while the event loop is blocked. */
 export class Protections {
   readonly #onChange: (untilMs: number) => void;
-  #count = 0;
+  /** Those without a limit. Count. */
+  #unlimited = 0;
   readonly #limits = new Set<Limit>();
-  /** The limits by time, and at most as many that have ended. The first has not ended. */
+  /** The limits, the latest first, and at most as many that have ended. The first has not ended. */
   #queue = this.#newQueue();
   #untilMs = UNPROTECTED;
 
@@ -20,23 +21,23 @@ export class Protections {
     this.#onChange = onChange;
   }
 
-  /** The earliest limit, because none of them can end without the event loop. Monotonic ms. */
+  /** The latest limit, so that the limit of one does not end the protection of another. Monotonic ms. */
   get untilMs(): number {
     return this.#untilMs;
   }
 
   /** @returns a function that ends the protection. Requires: it is called once */
   add(untilMs: number): () => void {
-    this.#count += 1;
     const limit = untilMs === Number.POSITIVE_INFINITY ? null : { untilMs };
-    if (limit !== null) {
+    if (limit === null) this.#unlimited += 1;
+    else {
       this.#limits.add(limit);
       this.#queue.push(limit);
     }
     this.#update();
     return () => {
-      this.#count -= 1;
-      if (limit !== null) this.#remove(limit);
+      if (limit === null) this.#unlimited -= 1;
+      else this.#remove(limit);
       this.#update();
     };
   }
@@ -48,15 +49,15 @@ export class Protections {
   }
 
   #update(): void {
-    const limitMs = this.#queue.peek()?.untilMs ?? Number.POSITIVE_INFINITY;
-    const untilMs = this.#count === 0 ? UNPROTECTED : limitMs;
+    const latestMs = this.#queue.peek()?.untilMs ?? UNPROTECTED;
+    const untilMs = this.#unlimited > 0 ? Number.POSITIVE_INFINITY : latestMs;
     if (untilMs === this.#untilMs) return;
     this.#untilMs = untilMs;
     this.#onChange(untilMs);
   }
 
   #newQueue(): Heap<Limit> {
-    const queue = new Heap<Limit>((a, b) => a.untilMs < b.untilMs);
+    const queue = new Heap<Limit>((a, b) => a.untilMs > b.untilMs);
     for (const limit of this.#limits) queue.push(limit);
     return queue;
   }

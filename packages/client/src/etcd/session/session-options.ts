@@ -34,27 +34,25 @@ export interface SessionOptions {
    */
   readonly margin?: Duration | undefined;
   /**
-   * The thread that renews the lease. Default `"main"`.
-   * - `"main"`: the main thread. If it blocks while the session has a lock or a job, a standby
-   *   thread takes over. Otherwise the session can be lost if the event loop is blocked for two
-   *   thirds of `ttl` minus `margin`, which is about 3.7 s by default.
-   * - `"worker"`: a worker thread, as long as the main thread responds within `stallLimit`. That
-   *   also covers leaders, shards and registrations. It costs one thread and one connection per
-   *   client, and cannot be combined with a custom `transport`.
+   * What the standby thread keeps while the event loop is blocked. Default `"main"`.
+   * - `"main"`: only a session that has a lock, a job or a barrier's phase. Any other can be lost if
+   *   the block lasts for two thirds of `ttl` minus `margin`, which is about 3.7 s by default.
+   * - `"worker"`: the session at all times, for up to `stallLimit`. That also covers leaders, shards
+   *   and registrations. It cannot be combined with a custom `transport`.
    */
   readonly keepalive?: "main" | "worker" | undefined;
   /**
-   * For how long a thread renews the session while the main thread is unresponsive. A hung process
-   * holds its locks for at most `stallLimit + ttl`. At least 500 ms. Default: 5 minutes while the
-   * session has a lock or a job, unless `renewWhile` is set. Otherwise `ttl` with
-   * `keepalive: "worker"`.
+   * For how long the standby thread renews the session while the event loop is blocked. A hung
+   * process holds its locks for at most `stallLimit + ttl`. At least 500 ms. Default: 5 minutes
+   * while the session has a lock, a job or a phase, unless `renewWhile` is set. Otherwise `ttl` with
+   * `keepalive: "worker"`. It also limits how long a callback keeps its hold after
+   * {@link Client.close}, by default to 5 minutes.
    */
   readonly stallLimit?: Duration | undefined;
   /**
    * A health check that is called on the main thread before each renewal. While it returns `false`, the lease is not renewed: the session
    * enters the `doubt` state, and is lost at its deadline. Use it for work that can hang without blocking the event loop. It must not throw.
-   * With `keepalive: "worker"` it is called every 100 ms, so it must not depend on its last call.
-   * It cannot be called during a block, so the standby thread helps only if `stallLimit` is set.
+   * It cannot be called during a block, so the standby thread helps only with `stallLimit` or `keepalive: "worker"`.
    */
   readonly renewWhile?: (() => boolean) | undefined;
   /**
@@ -79,11 +77,11 @@ export interface ResolvedSessionOptions {
   readonly ttlMs: number;
   readonly marginMs: number;
   readonly keepalive: "main" | "worker";
-  /** Whether the program has set `stallLimit`, which is then both of the limits below. */
-  readonly hasStallLimit: boolean;
-  /** Applies only to the worker. */
+  /** Null unless the program has set `stallLimit`. */
+  readonly givenStallLimitMs: number | null;
+  /** For how long a thread renews the session during a block, whatever it holds. 0: never. */
   readonly stallLimitMs: number;
-  /** For how long a thread renews a session that has a lock or a job during a block. 0: never. */
+  /** The same while it has a lock, a job or a phase, if that is longer. */
   readonly blockLimitMs: number;
   readonly renewWhile: () => boolean;
   /** If undefined, it applies to service registrations only. */
@@ -96,7 +94,7 @@ export interface ResolvedSessionOptions {
 const ALWAYS_RENEW = (): boolean => true;
 
 const TTL_DEFAULT_MS = 10_000;
-const BLOCK_LIMIT_DEFAULT_MS = 5 * 60_000;
+export const STALL_LIMIT_DEFAULT_MS: number = 5 * 60_000;
 const MARGIN_DEFAULT_PART = 0.3;
 /** A larger margin would put the deadline before the renewal, which is sent after a third of the TTL. */
 const MARGIN_MAX_PART = 2 / 3;
@@ -133,9 +131,9 @@ export function resolveSessionOptions(
     ttlMs,
     marginMs: marginOf(options, ttlMs, inherited),
     keepalive,
-    hasStallLimit: stallLimitMs !== null,
-    stallLimitMs: stallLimitMs ?? ttlMs,
-    blockLimitMs: stallLimitMs ?? (renewWhile === ALWAYS_RENEW ? BLOCK_LIMIT_DEFAULT_MS : 0),
+    givenStallLimitMs: stallLimitMs,
+    stallLimitMs: keepalive === "worker" ? (stallLimitMs ?? ttlMs) : 0,
+    blockLimitMs: stallLimitMs ?? (renewWhile === ALWAYS_RENEW ? STALL_LIMIT_DEFAULT_MS : 0),
     renewWhile,
     fastFailover,
   };
@@ -161,9 +159,7 @@ function marginOf(
 
 /** @returns null unless the program has set it */
 function stallLimitOf(options: SessionOptions, inherited?: ResolvedSessionOptions): number | null {
-  if (options.stallLimit === undefined) {
-    return inherited?.hasStallLimit ? inherited.stallLimitMs : null;
-  }
+  if (options.stallLimit === undefined) return inherited?.givenStallLimitMs ?? null;
   const stallLimitMs = durationMs(options.stallLimit, "stallLimit");
   mustCount(stallLimitMs >= STALL_LIMIT_MIN_MS, "stallLimit", "at least 500 ms", stallLimitMs);
   return stallLimitMs;

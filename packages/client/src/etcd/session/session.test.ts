@@ -43,6 +43,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
       async ({ renewWhile }) =>
       (lease, listener) =>
         new Renewer(transport, runtime, lease, listener, renewWhile),
+    whyNoThread: () => null,
     revokeLater: () => {},
     finishBeforeClose: () => {},
     makeFork: (forked: ResolvedSessionOptions) => new Session(parts, forked),

@@ -9,15 +9,14 @@ import {
   causeText,
   explanationOf,
   type LossReason,
-  MainThreadStall,
   SessionLostError,
+  type StallCause,
 } from "../../support/errors/errors.ts";
 import { printed } from "../../support/observe/printed.ts";
 import { drawLeaseId, type Runtime } from "../../support/runtime/runtime.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Binding, type Bindings, type FailoverStatus, failoverStatus } from "./bindings.ts";
 import type { KeepAlive, StartKeepAlive } from "./keep-alive.ts";
-import { BEAT_EVERY_MS } from "./keep-alive-worker.ts";
 import { grantLease, revokeLease } from "./leases.ts";
 import type { Losses } from "./losses.ts";
 import { Protections, UNPROTECTED } from "./protections.ts";
@@ -28,6 +27,8 @@ import {
   resolveSessionOptions,
   type SessionOptions,
 } from "./session-options.ts";
+import { stallCauseOf, stallWithoutThread } from "./stall-cause.ts";
+import { BEAT_EVERY_MS } from "./standby.ts";
 import { Validity } from "./validity.ts";
 
 /**
@@ -66,6 +67,8 @@ export interface SessionParts {
   readonly losses: Losses;
   /** Resolves, once the renewal mechanism is ready, to a function that starts renewing a lease. */
   prepareKeepAlive(options: ResolvedSessionOptions): Promise<StartKeepAlive>;
+  /** Why no thread can renew a lease during a block; null if one can. */
+  whyNoThread(): string | null;
   makeFork(options: ResolvedSessionOptions): Session;
   /** Revokes a lease after `delayMs`, or when the client is closed. */
   revokeLater(leaseId: bigint, delayMs: number): void;
@@ -288,7 +291,7 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * Has a thread renew it while the event loop is blocked, for a lock or a job.
+   * Has a thread renew it while the event loop is blocked, for a lock, a job or a phase.
    * @param limitMs how long the program lets that work take
    * @returns a function that ends this. Requires: it is called once
    * @internal
@@ -399,7 +402,7 @@ export class Session implements AsyncDisposable {
     const { blockedMs } = transport.activeClock;
     let sentAtMs = 0;
     let granted: [ttlMs: number, start: StartKeepAlive];
-    transport.activeClock.retain(); // The worker can take longer to start than the grant.
+    transport.activeClock.retain(); // The standby thread can take longer to start than the grant.
     try {
       granted = await this.#parts.recovery.pass(this.#lost.internalSignal, () => {
         sentAtMs = clock.nowMs();
@@ -447,7 +450,6 @@ export class Session implements AsyncDisposable {
         onLate: () => this.#onLate(),
         onFailed: (error) => this.#onFailed(error),
         onGone: () => this.onLeaseNotFound(),
-        onRestored: () => this.onRestored(),
       },
     );
     for (const companion of this.#companions) keepAlive.setCompanion?.(companion, true);
@@ -534,7 +536,6 @@ export class Session implements AsyncDisposable {
     const phase = this.#phase;
     if (phase.kind !== "live") return null;
     const update = phase.keepAlive.takeUpdate();
-    if (update === "stalled") return "stalled";
     if (update !== null) {
       phase.validity.onRenewed(update.sentAtMs, update.ttlMs);
       this.#renewalTimes.add(update.tookMs);
@@ -546,12 +547,10 @@ export class Session implements AsyncDisposable {
     return reasonOfExpiry(phase.keepAlive, nowMs);
   }
 
-  /** Returns the time of the next check: the deadline, or earlier to notice that a worker considers this thread stalled. */
+  /** Returns the time of the next check. */
   #checkForLoss(): number {
     this.#loseIfOverdue();
-    if (this.#phase.kind !== "live") return Number.POSITIVE_INFINITY;
-    const stallCheckMs = this.#parts.runtime.clock.nowMs() + this.#options.stallLimitMs / 5;
-    return Math.min(this.#phase.validity.deadlineMs, stallCheckMs);
+    return this.#phase.kind === "live" ? this.#phase.validity.deadlineMs : Number.POSITIVE_INFINITY;
   }
 
   #lose(reason: LossReason, knownCause: ConclaveError | null = null): void {
@@ -564,13 +563,8 @@ export class Session implements AsyncDisposable {
       const { recovery, runtime } = this.#parts;
       if (!phase.validity.isProvenAt(runtime.clock.nowMs())) recovery.onExpired();
     }
-    const { keepalive, stallLimitMs, blockLimitMs } = this.#options;
     const wasProtected = this.#protections.untilMs !== UNPROTECTED;
-    const limitMs = Math.max(stallLimitMs, wasProtected ? blockLimitMs : 0);
-    const isWorkerStall = reason === "stalled" && keepalive === "worker";
-    const failure =
-      knownCause ?? (phase.kind === "live" && reason === "expired" ? phase.failure : null);
-    const cause = isWorkerStall ? new MainThreadStall(limitMs) : failure;
+    const cause = knownCause ?? this.#causeOf(reason);
     const error = new SessionLostError(reason, cause === null ? {} : { cause });
     this.#phase = { kind: "lost", error };
     this.#lost.abort(() => error);
@@ -584,6 +578,21 @@ export class Session implements AsyncDisposable {
     const { losses, transport } = this.#parts;
     const explanation = causeText(cause) === "" ? explanationOf(reason, transport.wording) : "";
     losses.warnOfSession(error, explanation, held);
+  }
+
+  #causeOf(reason: LossReason): ConclaveError | StallCause | null {
+    const phase = this.#phase;
+    if (phase.kind !== "live") return null;
+    if (reason === "expired") return phase.failure;
+    if (reason !== "stalled") return null;
+    const { wording } = this.#parts.transport;
+    const why = this.#parts.whyNoThread();
+    if (why !== null) return stallWithoutThread(why, wording);
+    if (phase.keepAlive.obstacle === undefined) return null;
+    const { stallLimitMs, blockLimitMs } = this.#options;
+    const isProtected = this.#protections.untilMs !== UNPROTECTED;
+    const limitMs = Math.max(stallLimitMs, isProtected ? blockLimitMs : 0);
+    return stallCauseOf(phase.keepAlive.obstacle(), limitMs, wording);
   }
 
   #showLoss(): void {

@@ -1,11 +1,11 @@
+import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { must } from "../../support/arguments/arguments.ts";
 import { onAbort, pause } from "../../support/async/abort.ts";
-import { ConclaveError, type LossReason } from "../../support/errors/errors.ts";
+import type { LossReason } from "../../support/errors/errors.ts";
 import type { Runtime } from "../../support/runtime/runtime.ts";
 import { closedError, type Transport } from "../transport/transport.ts";
 import { Bindings } from "./bindings.ts";
 import type { StartKeepAlive } from "./keep-alive.ts";
-import { KeepAliveWorker } from "./keep-alive-worker.ts";
 import { revokeLease } from "./leases.ts";
 import { Losses } from "./losses.ts";
 import { Recovery } from "./recovery.ts";
@@ -13,76 +13,17 @@ import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import type { ResolvedSessionOptions } from "./session-options.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
-import { StandbyClient, StandbyKeepAlive } from "./standby.ts";
+import { noThreadError, StandbyClient, StandbyKeepAlive, whyUnusable } from "./standby.ts";
 
-/** Renews the leases of one client, either on this thread or in a worker that is started on first use. */
-class KeepAlives {
-  readonly #transport: Transport;
-  readonly #runtime: Runtime;
-  readonly #connection: WorkerConnection | null;
-  #worker: Promise<KeepAliveWorker> | null = null;
-  readonly #standby: StandbyClient | null;
-  #isClosed = false;
-
-  /** `connection` holds the worker's connection options. It is null with a custom transport. */
-  constructor(transport: Transport, runtime: Runtime, connection: WorkerConnection | null) {
-    this.#transport = transport;
-    this.#runtime = runtime;
-    this.#connection = connection;
-    this.#standby = connection && new StandbyClient(transport, runtime, connection);
-  }
-
-  /** @throws ConclaveError INTERNAL if the worker is required and cannot be started */
-  async prepare(options: ResolvedSessionOptions): Promise<StartKeepAlive> {
-    const { renewWhile } = options;
-    const startHere: StartKeepAlive = (lease, listener) =>
-      new Renewer(this.#transport, this.#runtime, lease, listener, renewWhile);
-    if (options.keepalive === "worker") {
-      const worker = await this.#startedWorker();
-      return (lease, listener) =>
-        worker.keep(lease, listener, options, startHere, this.#transport.restores.mark);
-    }
-    const standby = this.#standby;
-    if (standby === null || options.blockLimitMs === 0) return startHere;
-    return (lease, listener) => new StandbyKeepAlive(standby, lease, listener, options);
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#standby?.close();
-    void this.#worker?.then((worker) => worker.close()).catch(() => {});
-  }
-
-  async #startedWorker(): Promise<KeepAliveWorker> {
-    this.#worker ??= this.#startWorker();
-    try {
-      const worker = await this.#worker;
-      if (!worker.isDown) return worker;
-    } catch (cause) {
-      this.#worker = null;
-      const message = "the keep-alive worker could not be started";
-      throw new ConclaveError("INTERNAL", "not-applied", message, { cause });
-    }
-    this.#worker = null;
-    return this.#startedWorker();
-  }
-
-  async #startWorker(): Promise<KeepAliveWorker> {
-    if (this.#connection === null) {
-      throw new TypeError('session.keepalive: "worker" requires the default transport');
-    }
-    const worker = new KeepAliveWorker(this.#runtime.clock, this.#connection);
-    await worker.started;
-    if (this.#isClosed) worker.close();
-    return worker;
-  }
-}
+/** The most that a client's first lock, job or phase waits for its registrations to move. ms */
+const MOVE_WAIT_MS = 1_000;
 
 /** The sessions of one client: one that is shared by default, and those forked from it. */
 export class Sessions {
   readonly losses: Losses;
   readonly #parts: SessionParts;
-  readonly #keepAlives: KeepAlives;
+  /** Null with a custom transport. */
+  readonly #standby: StandbyClient | null;
   readonly #options: ResolvedSessionOptions;
   readonly #all = new Set<Session>();
   /**
@@ -95,8 +36,13 @@ export class Sessions {
   readonly #outlastsBlocks: boolean;
   #shared: Session;
   #unprotected: Session | null = null;
+  /** Null until a lock, a job or a phase has been requested on the shared session. */
+  #ofRegistrations: Session | null = null;
+  /** For each registration, the function that moves it off the shared session. */
+  readonly #moves = new Set<() => Promise<void>>();
+  #moving: Promise<void> | null = null;
 
-  /** `connection` holds the keep-alive worker's connection options. It is null with a custom transport. */
+  /** `connection` holds the standby thread's connection options. It is null with a custom transport. */
   constructor(
     transport: Transport,
     runtime: Runtime,
@@ -106,14 +52,17 @@ export class Sessions {
     this.#options = options;
     this.#outlastsBlocks = connection !== null && options.blockLimitMs > 0;
     this.losses = new Losses(runtime);
-    this.#keepAlives = new KeepAlives(transport, runtime, connection);
+    this.#standby = connection && new StandbyClient(transport, runtime, connection);
     this.#parts = {
       transport,
       runtime,
       bindings: new Bindings(runtime, connection, transport),
       recovery: new Recovery(transport, runtime),
       losses: this.losses,
-      prepareKeepAlive: (options) => this.#keepAlives.prepare(options),
+      prepareKeepAlive: (options) => this.#prepareKeepAlive(options),
+      // A simulated pause stands for a block of a process that could have a thread.
+      whyNoThread: () =>
+        runtime.isSimulated ? null : (this.#standby?.whyUnavailable() ?? whyUnusable(connection)),
       makeFork: (forked) => this.#make(forked),
       revokeLater: (leaseId, delayMs) => this.revokeLater(leaseId, delayMs),
       finishBeforeClose: (revocation) => this.finishBeforeClose(revocation),
@@ -142,10 +91,48 @@ export class Sessions {
   unprotected(): Session {
     if (!this.#outlastsBlocks) return this.usable();
     if (this.#unprotected === null || this.#unprotected.state === "lost") {
-      const own = { keepalive: "main", blockLimitMs: 0, isInternal: true } as const;
+      const own = { keepalive: "main", stallLimitMs: 0, blockLimitMs: 0, isInternal: true } as const;
       this.#unprotected = this.#make({ ...this.#options, ...own });
     }
     return this.#unprotected;
+  }
+
+  /**
+   * The session for registrations. A process that hangs under a lock must not stay listed, so it is
+   * the shared one only until {@link beforeProtecting}.
+   */
+  forRegistrations(): Session {
+    if (this.#ofRegistrations?.state === "lost") this.#ofRegistrations = this.#make(this.#options);
+    return this.#ofRegistrations ?? this.usable();
+  }
+
+  /**
+   * Calls `move` when {@link forRegistrations} ceases to be the shared session.
+   * Requires: it never rejects.
+   * @returns a function that removes it
+   */
+  onRegistrationsMove(move: () => Promise<void>): () => void {
+    this.#moves.add(move);
+    return () => this.#moves.delete(move);
+  }
+
+  /**
+   * Call it before requesting something that keeps `session` through a block. The work may hang at
+   * once, so the registrations have to leave that session first.
+   * @returns null if there is nothing to wait for. Never rejects
+   */
+  beforeProtecting(session: Session): Promise<void> | null {
+    if (session !== this.#shared) return null;
+    if (this.#ofRegistrations !== null) return this.#moving;
+    const { blockLimitMs, stallLimitMs } = this.#options;
+    if (this.#standby === null || blockLimitMs <= stallLimitMs) return null;
+    this.#ofRegistrations = this.#make(this.#options);
+    if (this.#moves.size === 0) return null;
+    const moved = Promise.all([...this.#moves].map((move) => move()));
+    this.#moving = waitAtMost(this.#parts.runtime.clock, MOVE_WAIT_MS, moved).then(() => {
+      this.#moving = null;
+    });
+    return this.#moving;
   }
 
   /** Selects the session for a new lock or leadership. Call `closeOwn` after the release. */
@@ -167,7 +154,7 @@ export class Sessions {
     this.#closed.abort();
     const closing = [...this.#all].map((session) => session.end(reason));
     await Promise.all([...closing, ...this.#revocations]);
-    this.#keepAlives.close();
+    this.#standby?.close();
   }
 
   /** Stops renewing the sessions, and opens no others. Resolves when all have ended. */
@@ -192,6 +179,21 @@ export class Sessions {
   finishBeforeClose(revocation: Promise<void>): void {
     this.#revocations.add(revocation);
     void revocation.then(() => this.#revocations.delete(revocation));
+  }
+
+  /** @throws ConclaveError INTERNAL if `keepalive` requires a thread, and none can serve */
+  async #prepareKeepAlive(options: ResolvedSessionOptions): Promise<StartKeepAlive> {
+    const { transport, runtime } = this.#parts;
+    const standby = this.#standby;
+    if (options.keepalive === "worker") {
+      if (standby === null) throw noThreadError(whyUnusable(null)!);
+      this.assertOpen();
+      await standby.require();
+    } else if (standby === null || options.blockLimitMs === 0) {
+      return (lease, listener) =>
+        new Renewer(transport, runtime, lease, listener, options.renewWhile);
+    }
+    return (lease, listener) => new StandbyKeepAlive(standby, lease, listener, options);
   }
 
   #make(options: ResolvedSessionOptions): Session {

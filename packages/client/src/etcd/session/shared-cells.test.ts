@@ -13,8 +13,10 @@ test("both threads see the same lease state in shared memory", () => {
   expect(main.renewals).toBe(2);
   expect(main.lastRenewal()).toEqual({ sentAtMs: 5_000, ttlMs: 9_000, tookMs: 2 });
   main.withhold(true);
-  worker.stall();
-  expect([worker.isWithheld, main.isStalled]).toEqual([true, true]);
+  worker.obstacle = "refused";
+  expect([worker.isWithheld, main.obstacle]).toEqual([true, "refused"]);
+  main.onMainRenewed();
+  expect(main.obstacle).toBeNull();
   main.withhold(false);
   expect(worker.isWithheld).toBe(false);
 });
@@ -25,7 +27,7 @@ test("times are rounded down, so that a lease never seems to live longer", () =>
   expect(shared.lastRenewal().sentAtMs).toBe(1);
 });
 
-test("the worker reads the time of the last heartbeat", () => {
+test("the standby thread reads the time of the last heartbeat", () => {
   const main = new Heartbeat();
   const worker = new Heartbeat(main.buffer);
   main.beat(10_000);

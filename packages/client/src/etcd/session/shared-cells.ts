@@ -1,13 +1,12 @@
 import { type Clock, suspendedMs, systemClock } from "@conclave/base";
-import type { ErrorCode } from "../../support/errors/errors.ts";
 import type { TlsOptions } from "../transport/h2.ts";
-import type { ClusterMark } from "../transport/restore-detector.ts";
 import type { TokenRefresher } from "../transport/tokens.ts";
-import type { LeaseToKeep, Renewal } from "./keep-alive.ts";
+import type { Renewal } from "./keep-alive.ts";
+import { OBSTACLES, type Obstacle } from "./stall-cause.ts";
 
 const US_PER_MS = 1_000;
 
-/** The main thread's heartbeat, which the worker reads. */
+/** The main thread's heartbeat, which the standby thread reads. */
 export class Heartbeat {
   readonly buffer: SharedArrayBuffer;
   readonly #beatAtUs: BigInt64Array;
@@ -30,26 +29,17 @@ export class Heartbeat {
 
 const EXPIRES_AT_US = 0;
 const TTL_MS = 1;
-const STALLED_AFTER_MS = 2;
-const PROTECTED_UNTIL_MS = 3;
-const EXCUSED_AT_MS = 4;
-const MAIN_DUE_MS = 5;
-const TIMES = 6;
+const PROTECTED_UNTIL_MS = 2;
+const MAIN_DUE_MS = 3;
+const TIMES = 4;
 /** Indexes of the 32-bit cells, which follow the 64-bit cells. */
-const RENEWALS = 12;
-const IS_STALLED = 13;
-const IS_WITHHELD = 14;
-const TOOK_MS = 15;
-const MAIN_RENEWALS = 16;
-const IS_STOPPED = 17;
-const BYTES = 72;
-
-/** How long the main thread may be unresponsive, ms. */
-export interface StallLimits {
-  readonly stallLimitMs: number;
-  /** The same while the lease is protected, if that is longer. */
-  readonly blockLimitMs: number;
-}
+const RENEWALS = 8;
+const OBSTACLE = 9;
+const IS_WITHHELD = 10;
+const TOOK_MS = 11;
+const MAIN_RENEWALS = 12;
+const IS_STOPPED = 13;
+const BYTES = 56;
 
 /**
  * The state of one lease in shared memory. The main thread sees renewals without waiting for its event loop, so code that
@@ -82,12 +72,13 @@ export class SharedLease {
     return this.#cells[RENEWALS]!;
   }
 
-  /** Called by the worker, with shared time. */
+  /** Called by the standby thread, with shared time. */
   onRenewed({ sentAtMs, ttlMs, tookMs }: Renewal): void {
     Atomics.store(this.#cells, TOOK_MS, Math.ceil(tookMs));
     Atomics.store(this.#times, TTL_MS, BigInt(ttlMs));
     Atomics.store(this.#times, EXPIRES_AT_US, BigInt(Math.floor((sentAtMs + ttlMs) * US_PER_MS)));
     Atomics.add(this.#cells, RENEWALS, 1);
+    this.obstacle = null;
   }
 
   /** Requires: `renewals > 0`. */
@@ -97,15 +88,6 @@ export class SharedLease {
     return { sentAtMs: expiresAtMs - ttlMs, ttlMs, tookMs: Atomics.load(this.#cells, TOOK_MS) };
   }
 
-  /** The worker's `KeepAlive.stalledAfterMs`, in shared time. */
-  get stalledAfterMs(): number {
-    return Number(Atomics.load(this.#times, STALLED_AFTER_MS));
-  }
-
-  set stalledAfterMs(timeMs: number) {
-    this.#setTime(STALLED_AFTER_MS, timeMs);
-  }
-
   /** See `KeepAlive.protect`. Shared time; 0 if it is not protected. */
   get protectedUntilMs(): number {
     return Number(Atomics.load(this.#times, PROTECTED_UNTIL_MS));
@@ -113,20 +95,6 @@ export class SharedLease {
 
   set protectedUntilMs(timeMs: number) {
     this.#setTime(PROTECTED_UNTIL_MS, timeMs);
-  }
-
-  /** Counts as a heartbeat for this lease only. Shared time. */
-  excuse(nowMs: number): void {
-    this.#setTime(EXCUSED_AT_MS, nowMs);
-  }
-
-  /** Whether the main thread has been silent for too long since its heartbeat. Shared time. */
-  exceeds({ stallLimitMs, blockLimitMs }: StallLimits, nowMs: number, beatMs: number): boolean {
-    if (nowMs - beatMs <= stallLimitMs) return false;
-    // Read first, because the main thread excuses the lease before it ends a protection.
-    const isProtected = nowMs < this.protectedUntilMs;
-    const silentMs = nowMs - Math.max(beatMs, Number(Atomics.load(this.#times, EXCUSED_AT_MS)));
-    return silentMs > stallLimitMs && !(isProtected && silentMs <= blockLimitMs);
   }
 
   /** For the standby thread: when the main thread will next attempt a renewal. Shared time. */
@@ -145,6 +113,7 @@ export class SharedLease {
 
   onMainRenewed(): void {
     Atomics.add(this.#cells, MAIN_RENEWALS, 1);
+    this.obstacle = null;
   }
 
   /** For the standby thread: whether the session has ended. Never reset. */
@@ -156,13 +125,13 @@ export class SharedLease {
     Atomics.store(this.#cells, IS_STOPPED, 1);
   }
 
-  /** Whether the worker has seen the main thread exceed the stall limit. Never reset. */
-  get isStalled(): boolean {
-    return Atomics.load(this.#cells, IS_STALLED) === 1;
+  /** Why the standby thread has missed a renewal. Any acknowledged renewal resets it. */
+  get obstacle(): Obstacle | null {
+    return OBSTACLES[Atomics.load(this.#cells, OBSTACLE) - 1] ?? null;
   }
 
-  stall(): void {
-    Atomics.store(this.#cells, IS_STALLED, 1);
+  set obstacle(obstacle: Obstacle | null) {
+    Atomics.store(this.#cells, OBSTACLE, obstacle === null ? 0 : OBSTACLES.indexOf(obstacle) + 1);
   }
 
   /** Whether the main thread has suspended renewals. */
@@ -180,7 +149,7 @@ export class SharedLease {
   }
 }
 
-/** The worker's connection options. */
+/** The standby thread's connection options for one client. */
 export interface WorkerConnection {
   readonly endpoints: readonly string[];
   readonly tls: TlsOptions | undefined;
@@ -194,47 +163,6 @@ export interface ThreadConnectionOptions extends Omit<WorkerConnection, "tokens"
   readonly token: string;
 }
 
-/** The `workerData` of a client's worker. */
-export interface WorkerStart extends ThreadConnectionOptions {
-  readonly kind: "worker";
-  readonly heartbeat: SharedArrayBuffer;
-}
-
-/** A message to the worker. Times are shared time. */
-export type WorkerRequest =
-  | {
-      readonly kind: "keep";
-      readonly lease: LeaseToKeep;
-      /** See {@link SharedLease}. */
-      readonly cells: SharedArrayBuffer;
-      readonly limits: StallLimits;
-    }
-  | { readonly kind: "cluster"; readonly cluster: ClusterMark }
-  | { readonly kind: "renew"; readonly leaseId: bigint }
-  | {
-      readonly kind: "companion";
-      readonly leaseId: bigint;
-      readonly companionId: bigint;
-      readonly isRenewed: boolean;
-    }
-  | { readonly kind: "trust"; readonly certificates: readonly string[] }
-  | { readonly kind: "token"; readonly token: string }
-  | { readonly kind: "drop"; readonly leaseId: bigint }
-  | { readonly kind: "close" };
-
-/** A message from the worker. Renewals go through the {@link SharedLease} instead, because messages wait for the event loop. */
-export type WorkerReport =
-  | { readonly kind: "ready" }
-  | { readonly kind: "refused"; readonly token: string }
-  | { readonly kind: "late"; readonly leaseId: bigint; readonly afterRenewals: number }
-  | {
-      readonly kind: "failed";
-      readonly leaseId: bigint;
-      readonly code: ErrorCode;
-      readonly message: string;
-    }
-  | { readonly kind: "gone" | "restored"; readonly leaseId: bigint };
-
 /** The shared time as the main thread reads it: monotonic, ms. Unlike `performance.now()`, it has one origin for all threads on Node. */
 export function sharedNowMs(): number {
   return hrtimeMs() + suspendedMs();
@@ -243,11 +171,11 @@ export function sharedNowMs(): number {
 const hrtimeMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
 /**
- * The shared time as the worker reads it. Its timers do not keep the process alive.
+ * The shared time as the standby thread reads it. Its timers do not keep the process alive.
  *
- * On Bun and Deno `hrtime` starts at zero in each thread, so the worker moves its clock forward to the latest heartbeat. The result
+ * On Bun and Deno `hrtime` starts at zero in each thread, so it moves its clock forward to the latest heartbeat. The result
  * is never ahead of the main thread's clock, so a lease is never believed to last longer than it
- * does. The worker learns of a suspend in the same way.
+ * does. It learns of a suspend in the same way.
  */
 export function sharedClock(heartbeat: Heartbeat): Clock {
   let offsetMs = 0;

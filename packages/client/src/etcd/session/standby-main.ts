@@ -8,7 +8,7 @@ import { StandbyWatch } from "./standby-watch.ts";
 assert(parentPort !== null, "must run in a worker thread");
 const start = workerData as StandbyStart;
 const watch = new StandbyWatch(parentPort, start, (clock) => {
-  runScript(start.workerScript, require);
+  runScript(start.renewalsScript, require);
   return new start.Renewals!(clock);
 });
 parentPort.on("message", (request: StandbyRequest) => watch.onRequest(request));

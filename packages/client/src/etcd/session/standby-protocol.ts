@@ -3,15 +3,15 @@ import type { Clock } from "@conclave/base";
 import type { ClusterMark } from "../transport/restore-detector.ts";
 import type { LeaseToKeep } from "./keep-alive.ts";
 import type { SharedLease, ThreadConnectionOptions } from "./shared-cells.ts";
+import type { Obstacle } from "./stall-cause.ts";
 
 /** The `workerData` of the standby thread. */
 export interface StandbyStart {
-  readonly kind: "standby";
   readonly heartbeat: SharedArrayBuffer;
   /** See {@link StandbyCounts}. */
   readonly counts: SharedArrayBuffer;
   /** Runs at the first block, because the network code takes megabytes. */
-  readonly workerScript: string;
+  readonly renewalsScript: string;
   /** Set by that script. */
   Renewals?: new (
     clock: Clock,
@@ -21,8 +21,13 @@ export interface StandbyStart {
 export interface Renewals {
   /** Replaces the thread's default CAs. */
   trust(certificates: readonly string[]): void;
-  /** Renews a lease at once, and then whenever it is due and `mayRenew` returns true. */
-  start(watched: WatchedLease, shared: SharedLease, mayRenew: () => boolean): Takeover;
+  /** Renews a lease at once, and then whenever it is due. */
+  start(watched: WatchedLease, shared: SharedLease, owner: TakeoverOwner): Takeover;
+}
+
+export interface TakeoverOwner {
+  mayRenew(): boolean;
+  onObstacle(obstacle: Obstacle): void;
 }
 
 export interface Takeover {
@@ -35,6 +40,8 @@ export interface WatchedLease {
   readonly lease: LeaseToKeep;
   /** See `SharedLease`. */
   readonly cells: SharedArrayBuffer;
+  /** See `ResolvedSessionOptions`. */
+  readonly stallLimitMs: number;
   readonly blockLimitMs: number;
   readonly companions: Set<bigint>;
   /** The leases of one client share a connection. */
@@ -82,6 +89,11 @@ export class StandbyCounts {
   /** Called by the thread. @returns whether it has no client, in which case it never gets one */
   maybeEnd(): boolean {
     return Atomics.compareExchange(this.#cells, CLIENTS, 0, ENDED) === 0;
+  }
+
+  /** Whether the thread has ended because it had no client. */
+  get hasEnded(): boolean {
+    return Atomics.load(this.#cells, CLIENTS) < 0;
   }
 
   /** @returns the number of earlier requests that the thread has not read */

@@ -1,18 +1,16 @@
 /** The standby thread during a block: it renews leases, with one connection for each client. */
 import type { Clock } from "@conclave/base";
+import type { ConclaveError } from "../../support/errors/errors.ts";
 import { adoptDefaultCas } from "./default-cas.ts";
 import { RENEW_AFTER_TTL_PART, Renewer } from "./renewer.ts";
 import type { SharedLease } from "./shared-cells.ts";
-import type { Renewals, Takeover, WatchedLease } from "./standby-protocol.ts";
+import type { Renewals, Takeover, TakeoverOwner, WatchedLease } from "./standby-protocol.ts";
 import { ThreadConnection } from "./thread-connection.ts";
 
 interface OpenClient {
   readonly connection: ThreadConnection;
-  readonly renewers: Set<Renewer>;
+  readonly renewers: Map<Renewer, TakeoverOwner>;
 }
-
-/** The main thread learns of every failure by itself, when it runs again. */
-const ignore = (): void => {};
 
 export class StandbyRenewals implements Renewals {
   readonly #clock: Clock;
@@ -26,22 +24,30 @@ export class StandbyRenewals implements Renewals {
     adoptDefaultCas(certificates);
   }
 
-  start(watched: WatchedLease, shared: SharedLease, mayRenew: () => boolean): Takeover {
+  start(watched: WatchedLease, shared: SharedLease, owner: TakeoverOwner): Takeover {
+    // The main thread learns of every failure by itself. The obstacle only explains a loss.
+    owner.onObstacle("unanswered");
     const client = this.#clients.get(watched.clientId) ?? this.#maybeOpen(watched);
-    if (client === null) return { stop: ignore };
+    if (client === null) return { stop: () => {} };
     const { connection, renewers } = client;
     const onUpdate = (): void => {
       const renewal = renewer.takeUpdate();
       if (renewal !== null) shared.onRenewed(renewal);
     };
-    const listener = { onUpdate, onLate: ignore, onFailed: ignore, onGone: ignore };
+    const listener = {
+      onUpdate,
+      onLate: () => shared.obstacle === null && owner.onObstacle("unanswered"),
+      onFailed: ({ code }: ConclaveError) =>
+        owner.onObstacle(code === "UNAUTHENTICATED" ? "refused" : "unanswered"),
+      onGone: () => owner.onObstacle("gone"),
+    };
     // The first renewal is due at once.
     const sentAtMs = this.#clock.nowMs() - watched.lease.ttlMs * RENEW_AFTER_TTL_PART;
     const lease = { ...watched.lease, sentAtMs };
     const { transport, runtime } = connection;
-    const renewer: Renewer = new Renewer(transport, runtime, lease, listener, mayRenew);
+    const renewer: Renewer = new Renewer(transport, runtime, lease, listener, owner.mayRenew);
     renewer.companions = watched.companions;
-    renewers.add(renewer);
+    renewers.set(renewer, owner);
     const stop = (): void => {
       renewer.stop();
       renewers.delete(renewer);
@@ -56,14 +62,17 @@ export class StandbyRenewals implements Renewals {
   #maybeOpen({ clientId, connection: options, cluster }: WatchedLease): OpenClient | null {
     let connection: ThreadConnection;
     try {
-      connection = new ThreadConnection(options, this.#clock, ignore);
+      connection = new ThreadConnection(options, this.#clock);
     } catch {
       return null;
     }
-    const client = { connection, renewers: new Set<Renewer>() };
+    const client = { connection, renewers: new Map<Renewer, TakeoverOwner>() };
     connection.transport.restores.mark = cluster;
     connection.transport.restores.onRestore = () => {
-      for (const renewer of client.renewers) renewer.stop();
+      for (const [renewer, owner] of client.renewers) {
+        renewer.stop();
+        owner.onObstacle("gone");
+      }
     };
     this.#clients.set(clientId, client);
     return client;

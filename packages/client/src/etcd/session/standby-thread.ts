@@ -1,11 +1,13 @@
 /** The main thread's end of the standby thread, which all clients of the process share. */
+/// <reference path="./script.d.ts" />
 import { Worker } from "node:worker_threads";
+import { messageOf } from "../../support/errors/errors.ts";
 import { ONCE, warn } from "../../support/errors/warn.ts";
 import { defaultCasUnless } from "./default-cas.ts";
 import { Heartbeat, sharedNowMs } from "./shared-cells.ts";
 import script from "./standby-main.ts?script";
 import { StandbyCounts, type StandbyRequest, type StandbyStart } from "./standby-protocol.ts";
-import workerScript from "./worker-main.ts?script";
+import renewalsScript from "./renewals-main.ts?script";
 
 /** Requests that the thread has not read. Count. Beyond it, the thread is given up. */
 export const UNREAD_MAX = 50_000;
@@ -18,8 +20,8 @@ const RESOURCE_LIMITS = {
 /** A copy of the SDK that runs the thread for itself and for later copies with its scripts. */
 interface Provider {
   readonly script: string;
-  readonly workerScript: string;
-  join(): StandbyThread;
+  readonly renewalsScript: string;
+  join(replacesFailed: boolean): StandbyThread;
 }
 
 /** Change it with the public members of {@link StandbyThread}, which other copies use. */
@@ -32,8 +34,11 @@ export class StandbyThread {
   readonly nowMs: () => number = sharedNowMs;
   /** The last time at which the main thread has worked on a lease. */
   readonly heartbeat: Heartbeat = new Heartbeat();
+  /** Resolves when it runs, or has a {@link failure}. */
+  readonly settled: Promise<void>;
   readonly #counts = new StandbyCounts();
-  /** Null if it could not be started, or has failed. It is not started again. */
+  #failure: string | null = null;
+  /** Null after a {@link failure}. */
   #worker: Worker | null = null;
   /** The default CAs that it was last told to trust. */
   #sentCas: readonly string[] | null = null;
@@ -42,18 +47,20 @@ export class StandbyThread {
   /**
    * The thread, which is started if necessary. It runs until every caller has left. Copies of the
    * SDK share it, because a development server may load one with each reload.
+   * @param replacesFailed whether to start another one if it has failed
    */
-  static join(): StandbyThread {
+  static join(replacesFailed: boolean): StandbyThread {
     const shared = process as { [PROVIDERS]?: Provider[] };
     shared[PROVIDERS] ??= [];
-    const isSame = (it: Provider) => it.script === script && it.workerScript === workerScript;
+    const isSame = (it: Provider) => it.script === script && it.renewalsScript === renewalsScript;
     const provider = shared[PROVIDERS].find(isSame);
-    if (provider !== undefined) return provider.join();
-    shared[PROVIDERS].push({ script, workerScript, join: StandbyThread.#joinOwn });
-    return StandbyThread.#joinOwn();
+    if (provider !== undefined) return provider.join(replacesFailed);
+    shared[PROVIDERS].push({ script, renewalsScript, join: StandbyThread.#joinOwn });
+    return StandbyThread.#joinOwn(replacesFailed);
   }
 
-  static #joinOwn(): StandbyThread {
+  static #joinOwn(replacesFailed: boolean): StandbyThread {
+    if (replacesFailed && current?.failure) current = null;
     if (current === null || !current.#counts.maybeAddClient()) {
       current = new StandbyThread();
     }
@@ -64,20 +71,30 @@ export class StandbyThread {
   constructor() {
     this.#counts.maybeAddClient();
     const [heartbeat, counts] = [this.heartbeat.buffer, this.#counts.buffer];
-    const workerData: StandbyStart = { kind: "standby", heartbeat, counts, workerScript };
+    const workerData: StandbyStart = { heartbeat, counts, renewalsScript };
     // The program has not asked for the thread, and does not expect its preloads to run again.
     // Deno would ask for the permission to read the environment.
     const hasFlags = !process.versions.deno && process.env.NODE_OPTIONS;
     const env = hasFlags ? { env: { ...process.env, NODE_OPTIONS: "" } } : {};
     const options = { eval: true, name: "conclave-standby", workerData, execArgv: [], ...env };
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.settled = promise;
     try {
       const worker = new Worker(script, { ...options, resourceLimits: RESOURCE_LIMITS });
       worker.unref();
-      worker.on("error", (error: Error) => this.#onError(error));
+      worker.on("error", (error: Error) => this.#fail(error.message));
+      worker.once("exit", () => this.#counts.hasEnded || this.#fail("it has exited"));
+      for (const event of ["online", "error", "exit"]) worker.once(event, () => resolve());
       this.#worker = worker;
-    } catch {
-      // There are no threads here.
+    } catch (error) {
+      this.#fail(messageOf(error)); // There are no threads here.
+      resolve();
     }
+  }
+
+  /** Why it could not be started, or has stopped. Null while it works. */
+  get failure(): string | null {
+    return this.#failure;
   }
 
   newClientId(): number {
@@ -95,7 +112,7 @@ export class StandbyThread {
     } catch {
       return; // TLS options with a function or a context cannot be copied.
     }
-    if (this.#counts.onSent() >= UNREAD_MAX) this.#worker = null;
+    if (this.#counts.onSent() >= UNREAD_MAX) this.#fail("it does not read its requests");
   }
 
   /** A program can replace its default CAs at any time, and no event reports that. */
@@ -106,7 +123,9 @@ export class StandbyThread {
     this.post({ kind: "trust", certificates });
   }
 
-  #onError({ message }: Error): void {
+  #fail(message: string): void {
+    if (this.#failure !== null) return;
+    this.#failure = message;
     this.#worker = null;
     if (!this.#counts.hasStarted) return;
     const effect = "A holder that blocks the event loop now loses its session";

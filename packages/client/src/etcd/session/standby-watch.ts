@@ -1,7 +1,9 @@
 /** The standby thread while it sleeps: it looks for leases whose renewal the main thread misses. */
 import type { MessagePort } from "node:worker_threads";
 import type { Clock, Timer } from "@conclave/base";
+import type { LeaseToKeep } from "./keep-alive.ts";
 import { Heartbeat, SharedLease, sharedClock } from "./shared-cells.ts";
+import type { Obstacle } from "./stall-cause.ts";
 import {
   type Renewals,
   StandbyCounts,
@@ -91,7 +93,8 @@ export class StandbyWatch {
   /** @returns when to check it again */
   #check(entry: Entry, nowMs: number): number {
     const { shared, active } = entry;
-    const mayRenew = this.#mayRenew(entry);
+    const obstacle = this.#obstacleOf(entry);
+    const mayRenew = obstacle === null && !shared.isStopped;
     if (active !== null && (!mayRenew || shared.mainRenewals !== active.mainRenewals)) {
       active.takeover.stop();
       entry.active = null;
@@ -102,6 +105,7 @@ export class StandbyWatch {
     }
     if (entry.active !== null) return nowMs;
     const dueMs = missedAtMs(entry);
+    if (obstacle !== null && nowMs >= dueMs) this.#record(entry, obstacle);
     const isMissed = mayRenew && nowMs >= dueMs;
     // After a pause of the whole process, the main thread goes first. It may give the session up.
     if (isMissed && entry.isSuspect) this.#takeOver(entry);
@@ -109,10 +113,21 @@ export class StandbyWatch {
     return dueMs;
   }
 
-  #mayRenew({ shared, watched }: Entry): boolean {
+  /** Null if the session's settings allow a renewal now. */
+  #obstacleOf({ shared, watched: { stallLimitMs, blockLimitMs } }: Entry): Obstacle | null {
+    if (shared.isWithheld) return "withheld";
     const nowMs = this.#clock.nowMs();
-    if (shared.isStopped || shared.isWithheld || nowMs >= shared.protectedUntilMs) return false;
-    return nowMs - this.#heartbeat.lastMs <= watched.blockLimitMs;
+    const silentMs = nowMs - this.#heartbeat.lastMs;
+    if (stallLimitMs > 0 && silentMs <= stallLimitMs) return null;
+    const { protectedUntilMs } = shared;
+    if (protectedUntilMs === 0) return stallLimitMs > 0 ? "stall-limit" : "unprotected";
+    if (silentMs > blockLimitMs) return "stall-limit";
+    return nowMs < protectedUntilMs ? null : "work-limit";
+  }
+
+  /** What it finds after the deadline follows from a pause of the whole process, and is no cause. */
+  #record(entry: Entry, obstacle: Obstacle): void {
+    if (this.#clock.nowMs() < deadlineMsOf(entry)) entry.shared.obstacle = obstacle;
   }
 
   #takeOver(entry: Entry): void {
@@ -121,12 +136,25 @@ export class StandbyWatch {
     this.#certificates = null;
     const { shared, watched } = entry;
     const { mainRenewals } = shared;
-    const takeover = this.#renewals.start(watched, shared, () => this.#mayRenew(entry));
+    const takeover = this.#renewals.start(watched, shared, {
+      mayRenew: () => !shared.isStopped && this.#obstacleOf(entry) === null,
+      onObstacle: (obstacle) => this.#record(entry, obstacle),
+    });
     entry.active = { takeover, mainRenewals };
   }
 }
 
+/** The time that a renewal has, from when it is due until the session's deadline. */
+const renewalWindowMs = ({ ttlMs, marginMs }: LeaseToKeep): number => ttlMs * (2 / 3) - marginMs;
+
 /** When the main thread counts as blocked, unless it attempts a renewal before. */
 function missedAtMs({ shared, watched: { lease } }: Entry): number {
-  return shared.mainDueMs + (lease.ttlMs * (2 / 3) - lease.marginMs) * TOLERATED_PART;
+  return shared.mainDueMs + renewalWindowMs(lease) * TOLERATED_PART;
+}
+
+/** When the session is lost without a further renewal, or slightly later. */
+function deadlineMsOf({ shared, watched: { lease } }: Entry): number {
+  const own = shared.renewals > 0 ? shared.lastRenewal() : null;
+  const ownMs = own === null ? 0 : own.sentAtMs + own.ttlMs - lease.marginMs;
+  return Math.max(ownMs, shared.mainDueMs + renewalWindowMs(lease));
 }

@@ -248,7 +248,7 @@ export const ATTEMPT_PART = 1 / 2;
 const SLOW_UPLOAD_BYTES_MIN = 16 * 1024;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
-/** Spelled out, so that the keep-alive worker's script needs no codec of the Auth service. */
+/** Spelled out, so that the standby thread's script needs no codec of the Auth service. */
 const SIGN_IN_PATH = "/etcdserverpb.Auth/Authenticate";
 
 /** Services whose calls a member without a leader can only hold until they time out. */

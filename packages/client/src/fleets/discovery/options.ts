@@ -73,7 +73,11 @@ export interface RegisterOptions {
    * `session`.
    */
   readonly ttl?: Duration | undefined;
-  /** The session that holds the registration. If it is lost, a fork of it is used. Default: the client's current shared session. */
+  /**
+   * The session that holds the registration. If it is lost, a fork of it is used. Default: the
+   * client's shared session, or a second one with its options once the client uses locks, jobs or
+   * phases, which keep their session while the process hangs.
+   */
   readonly session?: Session | undefined;
   /**
    * Takes over an address that is already registered, by a predecessor that crashed or by another worker on the same port.

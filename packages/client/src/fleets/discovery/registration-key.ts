@@ -240,6 +240,11 @@ export class SessionSource {
     return this.#last;
   }
 
+  /** Whether it last used the client's shared session, without having been given that. */
+  get isShared(): boolean {
+    return this.#settings.session === null && this.#last === this.#sessions.shared;
+  }
+
   /** Returns a session that is not lost. @throws ConclaveError CLOSED if the client is closed */
   usable(): Session {
     this.#last = this.#choose();
@@ -254,7 +259,7 @@ export class SessionSource {
       this.#own = given.fork();
       return this.#own;
     }
-    const shared = this.#sessions.usable();
+    const shared = this.#sessions.forRegistrations();
     // When the process dies, published keys disappear in one revision with the registration only if a lease ends.
     const endsAtExit = Boolean(publish.traefik || publish.coredns) && shared.releasesRegistrations;
     if (ttl === null && !endsAtExit) return shared;

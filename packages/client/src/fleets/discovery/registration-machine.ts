@@ -42,6 +42,8 @@ export interface Machine {
 
 export type RegistrationEvent =
   | { readonly kind: "updated"; readonly instance: Instance }
+  /** The key has to be attached to another session. */
+  | { readonly kind: "moved" }
   | { readonly kind: "checked"; readonly health: Health }
   /** The key has a value that this registration has not written or seen yet. */
   | { readonly kind: "found"; readonly holder: Holder | null }
@@ -82,6 +84,8 @@ function changeOf(machine: Machine, event: RegistrationEvent): Partial<Machine> 
   switch (event.kind) {
     case "updated":
       return { version, instance: event.instance, isClaiming: true };
+    case "moved":
+      return { version };
     case "checked": {
       const { health } = event;
       if (health.kind === machine.health.kind) return { health };

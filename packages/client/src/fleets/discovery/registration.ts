@@ -58,6 +58,7 @@ export class Registration implements AsyncDisposable {
   readonly #context: ClientContext;
   readonly #settings: ResolvedRegisterOptions;
   readonly #key: RegistrationKey;
+  readonly #sessions: SessionSource;
   readonly #writer: RegistrationWriter;
   readonly #record: HealthRecord;
   readonly #reporter: ErrorReporter;
@@ -95,6 +96,7 @@ export class Registration implements AsyncDisposable {
     const subject = `the registration ${JSON.stringify(key)}`;
     this.#reporter = new ErrorReporter(subject, "CONCLAVE_REGISTRATION", settings.onError);
     const sessions = new SessionSource(context.sessions, settings);
+    this.#sessions = sessions;
     this.#key = new RegistrationKey(context, key, instanceId, publications);
     this.#record = new HealthRecord(context, `${HEALTH_PREFIX}${key}/${instanceId}`, sessions);
     this.#writer = new RegistrationWriter(context, {
@@ -182,8 +184,9 @@ export class Registration implements AsyncDisposable {
 
   /** @internal Starts registering. `signal` closes the registration. */
   start(signal: AbortSignal | undefined): void {
-    const { lifecycle, runtime } = this.#context;
+    const { lifecycle, runtime, sessions } = this.#context;
     this.#stops.push(
+      sessions.onRegistrationsMove(() => this.#leaveSharedSession()),
       lifecycle.onDrain(() => this.drain()), // The key also ends with its session.
       onAbort(signal, () => void this.close()),
       // A plain `close` may still wait for callbacks, but can serve no new ones.
@@ -227,6 +230,13 @@ export class Registration implements AsyncDisposable {
     } finally {
       this.#waiters.delete(waiter);
     }
+  }
+
+  /** Never rejects: a failure is reported, and retried, like that of any other write. */
+  async #leaveSharedSession(): Promise<void> {
+    if (!this.#sessions.isShared || this.state === "blocked") return;
+    this.#dispatch({ kind: "moved" });
+    await this.settled(this.#writer.leaving).catch(() => {});
   }
 
   #explainTimeout(timeout: ConclaveError): unknown {

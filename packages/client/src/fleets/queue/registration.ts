@@ -53,6 +53,8 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
 
   /** @throws ConclaveError */
   async register(): Promise<void> {
+    const moving = this.#context.sessions.beforeProtecting(this.#session);
+    if (moving !== null) await moving;
     const since = new Date(wallNowMs(this.#context.runtime)).toISOString();
     const value = JSON.stringify({ ...originOf(this.#context.runtime), since });
     const writes = [op.put(this.key, value, { leaseId: this.leaseId })];

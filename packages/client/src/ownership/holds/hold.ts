@@ -120,6 +120,8 @@ export class Hold extends Ownership implements AsyncDisposable {
   /** Whether a release or a close has found that a key was gone. */
   #wasFoundGone = false;
   #isInternal = false;
+  /** Ends its protection against a block. Null if it has none. */
+  #unprotect: (() => void) | null = null;
   #state: HoldState = { kind: "held" };
 
   /** @internal */
@@ -153,7 +155,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     });
     const { maxHoldMs = null } = settings;
     this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
-    if (!this.isTerm && !settings.isInternal) this.#stops.push(this.session.protect(maxHoldMs));
+    if (!this.isTerm && !settings.isInternal) this.#unprotect = this.session.protect(maxHoldMs);
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"), true);
     context.runtime.onHold?.(this);
     if (settings.isInternal) this.markInternal();
@@ -340,9 +342,21 @@ export class Hold extends Ownership implements AsyncDisposable {
     return !(state.cause instanceof SessionLostError && this.session.isLossSeen);
   }
 
-  /** Stops renewals during a block after `limitMs`, until the result is called. @internal */
+  /**
+   * Protects it against a block only for `limitMs`, until the result is called.
+   * Requires: it has no `maxHold`.
+   * @internal
+   */
   limitBlocks(limitMs: number): () => void {
-    return this.session.protect(limitMs);
+    this.#protectFor(limitMs);
+    return () => this.#protectFor(null);
+  }
+
+  #protectFor(limitMs: number | null): void {
+    const unprotect = this.#unprotect;
+    if (unprotect === null) return;
+    this.#unprotect = this.session.protect(limitMs);
+    unprotect();
   }
 
   /** The SDK holds it for its own coordination, so the program is not told of a loss. @internal */
@@ -491,6 +505,8 @@ export class Hold extends Ownership implements AsyncDisposable {
   #stopWatching(): void {
     assert(this.#state.kind === "held", "a hold ends once");
     for (const stop of this.#stops) stop();
+    this.#unprotect?.();
+    this.#unprotect = null;
     const { section } = this;
     if (section.wasAsked && this.wasToldToStop) {
       for (const requester of section.requesters) requester.isRefused = true;

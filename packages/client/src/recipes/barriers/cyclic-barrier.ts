@@ -17,7 +17,7 @@ import {
   limitsOf,
 } from "../../support/arguments/limits.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
-import { inDoubt } from "../../support/async/abort.ts";
+import { inDoubt, orAborted } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { maybeDeleteRounds } from "./idle-barriers.ts";
 import { Party } from "./party.ts";
@@ -123,7 +123,8 @@ export interface CyclicBarrier {
   arriveAndWait(options?: ArriveOptions): Promise<Tripped>;
   /**
    * Waits until all parties have entered. They also leave together (a double barrier). A party that
-   * dies inside counts as having left once its session expires. The phase is left with
+   * dies inside counts as having left once its session expires; one that blocks its event loop
+   * keeps its phase, like a lock. The phase is left with
    * {@link BarrierPhase.leave}, or by `await using`.
    * @throws as `arriveAndWait` does
    */
@@ -174,13 +175,20 @@ export class NamedCyclicBarrier implements CyclicBarrier {
 
   async enter(options: ArriveOptions = {}): Promise<BarrierPhase> {
     checkSurplus(arguments, 1);
-    const { party, round } = await this.#arrive(options);
+    const { party, round } = await this.#arrive(options, true);
     // Reading the session's `signal` would keep the promise hook installed after the phase.
     const { internalSignal } = party.session;
     const phase = OwnershipSignal.following(internalSignal);
     const guardedSignal = (): AbortSignal => {
       phase.startGuard();
       return internalSignal;
+    };
+    let unprotect: (() => void) | null = party.session.protect();
+    const end = (): void => {
+      party.leave();
+      phase[Symbol.dispose]();
+      unprotect?.();
+      unprotect = null;
     };
     const leave = async (limits: CallOptions = {}) => {
       using limit = this.#limit("leaving", limits);
@@ -189,11 +197,10 @@ export class NamedCyclicBarrier implements CyclicBarrier {
       } catch (error) {
         throw inDoubt(error, "this party has left, but others may not have");
       } finally {
-        party.leave(); // Even after an error, the others must not wait for this party.
-        phase[Symbol.dispose]();
+        end(); // Even after an error, the others must not wait for this party.
       }
     };
-    return {
+    const entered: BarrierPhase & Disposable = {
       generation: round.generation,
       isLast: party.isLastOf(round),
       get signal() {
@@ -204,7 +211,13 @@ export class NamedCyclicBarrier implements CyclicBarrier {
       },
       leave,
       [Symbol.asyncDispose]: () => leave(),
+      // Without it, `using` would throw at once, and the others would wait for this party for ever.
+      [Symbol.dispose]: () => {
+        end();
+        throw new TypeError("a phase waits for the other parties when it ends; write `await using`");
+      },
     };
+    return entered;
   }
 
   async waiting(options: CallOptions = {}): Promise<number> {
@@ -224,7 +237,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
   }
 
-  async #arrive(options: ArriveOptions): Promise<{ party: Party; round: Round }> {
+  async #arrive(options: ArriveOptions, isPhase = false): Promise<{ party: Party; round: Round }> {
     const { lifecycle, sessions } = this.#context;
     const session = sessionFor(sessions, options.session);
     using limit = this.#limit("waiting at", options, RULES);
@@ -232,6 +245,8 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     const named = { by: options.by, step: stepOf(options) };
     endWithShutdown(lifecycle, limit);
     limit.alsoEndWith(session.internalSignal);
+    const moving = isPhase ? sessions.beforeProtecting(session) : null;
+    if (moving !== null) await orAborted(moving, limit.signal);
     const party = new Party(this.#context, this.#name, this.#parties, session, named);
     await party.arrive(limit.signal).catch(async (error: unknown) => {
       throw await this.#explained(error, null);

@@ -99,19 +99,19 @@ export class AttemptSteps {
   /** Makes the entry, which does not exist at the server yet. */
   prepareEntry(session: Session): Entry | Promise<Entry> {
     this.#acquisition.allowOvertime(session);
+    // A request that overtook the release of a retained lock would find the lock taken.
     const releases = this.#context.singleton(RetainedLocks).giveUp(this.#options.names);
-    const leaseId = releases.length === 0 && this.#options.delayMs === 0 ? session.leaseId : null;
-    if (leaseId === null) return this.#prepareEntryLater(session, releases);
+    const { sessions } = this.#context;
+    const moving = this.#options.isInternal ? null : sessions.beforeProtecting(session);
+    const earlier = moving === null ? releases : [...releases, moving];
+    const leaseId = earlier.length === 0 && this.#options.delayMs === 0 ? session.leaseId : null;
+    if (leaseId === null) return this.#prepareEntryLater(session, earlier);
     return this.#newEntry(session, leaseId);
   }
 
-  async #prepareEntryLater(
-    session: Session,
-    releases: readonly Promise<unknown>[],
-  ): Promise<Entry> {
+  async #prepareEntryLater(session: Session, earlier: readonly Promise<unknown>[]): Promise<Entry> {
     const { signal } = this;
-    // A request that overtook the release of a retained lock would find the lock taken.
-    if (releases.length > 0) await orAborted(Promise.all(releases), signal);
+    if (earlier.length > 0) await orAborted(Promise.all(earlier), signal);
     if (this.#options.delayMs > 0) {
       const open = () => openLockDelay(this.#context, session, this.#options, signal);
       this.#delay = await this.#retryInOutage(open);

@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { ERROR_CODES, LockLostError, MainThreadStall, SessionLostError } from "./errors.ts";
+import { ERROR_CODES, LockLostError, SessionLostError, StallCause } from "./errors.ts";
 
 const catalogue = readFileSync(
   new URL("../../../../../docs/reference/errors.md", import.meta.url),
@@ -40,9 +40,9 @@ test.each([
   expect(message).toContain(remedy);
 });
 
-test("a stall under a keep-alive worker recommends stallLimit, not the worker", () => {
-  const cause = new SessionLostError("stalled", { cause: new MainThreadStall(3_000) });
+test("the cause of a stall replaces the usual remedy", () => {
+  const cause = new SessionLostError("stalled", { cause: new StallCause("raise stallLimit") });
   const { message } = new LockLostError("LOCK_LOST", "unknown", "job", "stalled", { cause });
-  expect(message).toContain("session.stallLimit (3000 ms)");
+  expect(message).toContain("stalled; raise stallLimit");
   expect(message).not.toContain("keepalive");
 });

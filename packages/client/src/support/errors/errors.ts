@@ -175,7 +175,7 @@ export class CompactedError extends ConclaveError {
  * The reason why a session, lock or leadership term was lost.
  * - `expired`: no lease renewal was acknowledged in time, so the lease may have expired.
  * - `stalled`: like `expired`, but because this process was paused or its event loop was blocked.
- *   If a thread renews the lease, the main thread was unresponsive for longer than `stallLimit`.
+ *   The message says why the standby thread did not renew the lease.
  * - `revoked`: the server reported that the lease ended early, or the cluster was restored from a backup.
  * - `deleted`: the key that represents the hold was deleted.
  * - `stolen`: that key was overwritten, and no longer belongs to this session.
@@ -212,21 +212,14 @@ export class SessionLostError extends ConclaveError {
   }
 }
 
-/** The cause of a stall in a session whose lease is renewed by a worker thread. */
-export class MainThreadStall extends Error {
-  override readonly name = "MainThreadStall";
-
-  constructor(stallLimitMs: number) {
-    super(
-      `the main thread was busy or at a breakpoint for longer than session.stallLimit (${stallLimitMs} ms), ` +
-        "or the whole process was paused: raise stallLimit for the first, and ttl for the second",
-    );
-  }
+/** The cause of a stall, if the usual explanation does not apply. Its message has the remedy. */
+export class StallCause extends Error {
+  override readonly name = "StallCause";
 }
 
 /** What the cause of a lost session adds to its message. */
 export function causeText(cause: unknown): string {
-  return cause instanceof MainThreadStall ? `; ${cause.message}` : refusalText(cause);
+  return cause instanceof StallCause ? `; ${cause.message}` : refusalText(cause);
 }
 
 /** Describes causes that a longer TTL would not have prevented: a restore, a failed release, or a rejected certificate or renewal. */

@@ -31,7 +31,7 @@ export const SDK_WORDING: Wording = {
   key: "tls.key",
   allowStale: "{ allowStale: true }",
   surviveStalls:
-    'split long computations, raise session.ttl or session.stallLimit, or set session.keepalive to "worker"',
+    'split long computations, raise session.ttl, or set session.keepalive to "worker" with a stallLimit that exceeds the block',
   replaceInstance: "register with { replace: true }",
   addRoot: 'call users.add("root", …), addRole("root") and grantRole("root", "root") first',
   changeUser: "to set its password, call changePassword()",

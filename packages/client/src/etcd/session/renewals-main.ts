@@ -1,0 +1,6 @@
+/** The script with the standby thread's network code, which it loads at the first block. */
+import { workerData } from "node:worker_threads";
+import type { StandbyStart } from "./standby-protocol.ts";
+import { StandbyRenewals } from "./standby-renewals.ts";
+
+(workerData as StandbyStart).Renewals = StandbyRenewals;
