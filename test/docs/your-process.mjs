@@ -12,26 +12,13 @@ v8.promiseHooks.onBefore = (hook) => {
     stop();
   };
 };
-let threadCount = 0;
-let hasStandby = false;
-process.on("worker", (worker) => {
-  // The first thread outlives the program's last client.
-  if (!hasStandby) {
-    hasStandby = true;
-    return void console.log("standby thread");
-  }
-  threadCount += 1;
-  worker.once("exit", () => {
-    threadCount -= 1;
-  });
-});
+process.on("worker", () => console.log("standby thread"));
 const { exit } = process;
 
 async function report(point) {
   await nextTurn();
   const changes = {
     hook: hookCount > 0,
-    thread: threadCount > 0,
     listeners: process.listenerCount("SIGINT") > 0,
     exit: process.exit !== exit,
   };
@@ -108,7 +95,6 @@ const computing = await connect(process.argv[2], { ...options, session });
 await computing.locks.acquire("b");
 await report("keepalive");
 await computing.close();
-while (threadCount > 0) await nextTurn();
 
 closeOnSignals(client, { server: "framework", onDrained: () => report("shutdown") });
 await report("closeOnSignals");

@@ -40,7 +40,7 @@ test.skipIf(missing !== "")(
       "shard, until: hook",
       "worker without shards: hook",
       "after the holds:",
-      "keepalive: thread",
+      "keepalive:",
       "closeOnSignals: listeners",
       "shutdown: listeners,exit",
       "",

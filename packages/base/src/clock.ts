@@ -1,6 +1,8 @@
 /** A scheduled timer. Cancelling it after it has fired has no effect. */
 export interface Timer {
   cancel(): void;
+  /** Lets the process exit before it fires. Absent where a timer has no effect on that. */
+  unref?(): void;
 }
 
 /**

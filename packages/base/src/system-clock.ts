@@ -31,7 +31,7 @@ function maybeSetFakeTimer(delayMs: number, callback: () => void): (() => void) 
 class SystemTimer implements Timer {
   #handle: NodeJS.Timeout | null = null;
   #cancelFake: (() => void) | null = null;
-  readonly #keepsProcessAlive: boolean;
+  #keepsProcessAlive: boolean;
   readonly #isSkippable: boolean;
 
   constructor(
@@ -55,6 +55,11 @@ class SystemTimer implements Timer {
     this.#handle = setTimeout(onLap, lapMs);
     if (!this.#keepsProcessAlive) this.#handle.unref();
     if (this.#isSkippable) this.#cancelFake = maybeSetFakeTimer(lapMs, onLap);
+  }
+
+  unref(): void {
+    this.#keepsProcessAlive = false;
+    this.#handle?.unref();
   }
 
   cancel(): void {

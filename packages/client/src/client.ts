@@ -54,6 +54,8 @@ export interface CloseOptions {
   readonly afterDrain?: (() => Promise<void>) | undefined;
 }
 
+const INTERNAL_CLOSE_RULES: Rules<CloseOptions> = { grace: 0, afterDrain: "function" };
+
 /**
  * A connection to a cluster, and the entry point to all SDK features. Created by {@link createClient} or {@link connect}.
  *
@@ -370,11 +372,15 @@ export class Client implements AsyncDisposable {
    * 1. No new work starts. Work and calls in progress continue, and get their locks. The signals of
    *    leaders, shards, locks from `acquire` and holders that wait in `until()` abort.
    * 2. The signals of lock callbacks and jobs abort too. Only a section that began in the first
-   *    period gets further locks. Afterwards, `for await` loops end without an error.
+   *    period gets further locks.
    *
-   * If a callback is still running then, no hold is released, unless `grace` is 0. The holds are no
-   * longer renewed, and end with the last callback or with their lease.
-   * A second call waits for the first.
+   * Afterwards no lock is granted. Sections that are younger than `grace` get up to 5 s more, a
+   * warning names those that are left, and `for await` loops end without an error.
+   *
+   * If a callback is still running then, no hold is released, unless `grace` is 0. The holds stay
+   * until the last callback has ended, for at most `session.stallLimit`, by default 5 minutes. They
+   * do not keep the process alive. A second call waits for the first, and with a `grace` of 0 it
+   * then releases them.
    * @throws RangeError for an invalid `grace`; LockLostError if a lock or term that the program has
    * not released was lost, and it has not seen that. The client is closed all the same
    * @example
@@ -393,11 +399,15 @@ export class Client implements AsyncDisposable {
   close(options: CloseOptions = {}): Promise<void> {
     const refusal = rejectSurplus(arguments, 1);
     if (refusal !== null) return refusal;
-    checkOptions(options, { grace: 0, afterDrain: "function" } satisfies Rules<CloseOptions>);
+    // An error must not offer the internal option.
+    checkOptions(options, options?.afterDrain ? INTERNAL_CLOSE_RULES : { grace: 0 });
     const graceMs = options.grace == null ? null : durationMs(options.grace, "grace");
     if (options.afterDrain)
       this.#context.lifecycle.extendShutdown(graceMs ?? 0, options.afterDrain);
-    this.#closing ??= this.#close(graceMs);
+    if (this.#closing === null) this.#closing = this.#close(graceMs);
+    else if (graceMs === 0 && !options.afterDrain) {
+      this.#closing = this.#closing.then(() => this.#context.close(true));
+    }
     return this.#closing.then(() => this.#context.sessions.losses.throwUnseen());
   }
 

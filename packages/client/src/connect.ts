@@ -136,12 +136,13 @@ function prepareFor(
   const tls = readsLater
     ? (options.tls as TlsOptions)
     : options.tls && loadedTls(options.tls, wording);
-  const open = () => (transport ? withCauses(transport(list, tls)) : openChannel(list, tls));
   const worker = transport === undefined ? { endpoints: list, tls } : null;
   const checked = { ...options, ...(tls && { tls }) };
   const { CONCLAVE_CHAOS: chaos } = process.env;
   const system = { ...systemRuntime(), ...(wording && { wording }) };
   const runtime = chaos ? withChaos(system, chaos) : system;
+  const open = () =>
+    transport ? withCauses(transport(list, tls)) : openChannel(list, tls, runtime.upkeep);
   const unique = [...new Set(list)];
   if (isLazy) return prepare(open, checked, runtime, worker, unique);
   const detector = new MisconfigurationDetector(unique, tls !== undefined, system.clock);

@@ -4,39 +4,23 @@
 // @module-tag slow
 // @module-tag needs/servers
 
-import type { Worker } from "node:worker_threads";
 import { connect, type SessionOptions } from "@conclave/client";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { ScriptedCaller } from "../../../packages/client/src/testing/scripted-caller.ts";
 import { aborted, clientsOf, renewals, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
+import { blockThread } from "./block-thread.ts";
 
 /** The test machine may stall for longer than the default stall limit. */
 const WORKER = { ...SHORTEST_SESSION, keepalive: "worker", stallLimit: "1m" } as const;
 
-/** The next thread that is started. */
-function nextThread(): Promise<Worker> {
-  return new Promise((resolve) => process.once("worker", resolve));
-}
-
 describeEachServer(
-  "SDK sessions renewed by a worker",
+  "SDK sessions with keepalive: worker",
   (server) => {
     const clients = clientsOf(server);
     const connectKept = (options: SessionOptions = {}) =>
       clients.connect({ session: { ...WORKER, ...options } });
-
-    test("closing the client revokes the lease and ends the thread", async () => {
-      const started = nextThread();
-      const [client, other] = [await connectKept(), await clients.connect()];
-      const leaseId = await client.session.open();
-      const thread = await started;
-      const ended = new Promise((resolve) => thread.once("exit", resolve));
-      await client.close();
-      await ended;
-      expect(await other.leases.timeToLive(leaseId)).toBeNull();
-    });
 
     test("a session and its fork are kept for longer than their TTL", async () => {
       const client = await connectKept();
@@ -48,21 +32,11 @@ describeEachServer(
       expect(await client.leases.timeToLive(forkedId)).not.toBeNull();
     });
 
-    test("when the worker exits, the main thread continues renewing", async () => {
-      const started = nextThread();
+    test("a session without a lock outlasts a block that is longer than its TTL", async () => {
       const client = await connectKept();
-      const leaseId = await client.session.open();
-      using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
-      await (await started).terminate();
-      await expect
-        .poll(() => warn)
-        .toHaveBeenCalledWith(expect.any(String), { code: "CONCLAVE_KEEPALIVE_WORKER" });
-      await renewals(client, 1);
-      expect(client.session.state).toBe("held");
-      expect(await client.leases.timeToLive(leaseId)).not.toBeNull();
-      const restarted = nextThread();
-      await client.session.fork().open();
-      await restarted;
+      await using term = await client.election("e").campaign();
+      blockThread(5_500);
+      await term.verify();
     });
 
     test("a lease that an administrator revokes ends the session as revoked", async () => {
@@ -90,7 +64,7 @@ describeEachServer(
   { sizes: [1] },
 );
 
-describe("a keep-alive worker", () => {
+describe("keepalive: worker", () => {
   test("is rejected immediately with a transport that cannot be passed to a thread", async () => {
     const options = { transport: () => new ScriptedCaller(), session: WORKER };
     await expect(connect("127.0.0.1:1", options)).rejects.toThrow(/requires the default transport/);

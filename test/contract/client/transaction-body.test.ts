@@ -2,7 +2,7 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { type Client, type Lock, op } from "@conclave/client";
+import { type Client, createClient, type Lock, op } from "@conclave/client";
 import { expect, expectTypeOf, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
@@ -62,6 +62,24 @@ describeEachServer("the body of a transaction", (server) => {
     });
     await afterCommit;
     expect(await client.kv.count("data/")).toBe(4);
+  });
+
+  test("does not affect the listeners of a connection or a session that it has opened", async () => {
+    await using client = createClient(server.deployment.endpoints, {
+      namespace: clients.namespace,
+    });
+    const other = await clients.connect();
+    const [opened, written] = [Promise.withResolvers<void>(), Promise.withResolvers<unknown>()];
+    const transaction = client.transact(async () => {
+      await client.locks.request("guard", () => opened.resolve());
+      await written.promise;
+    });
+    await opened.promise;
+    const lock = await client.locks.acquire("import");
+    lock.signal.addEventListener("abort", () => written.resolve(client.kv.put("data/a", "1")));
+    await other.kv.delete(lock.key);
+    await transaction;
+    expect((await other.kv.get("data/a"))?.text).toBe("1");
   });
 
   test("commits nothing while one of its reads is open", async () => {

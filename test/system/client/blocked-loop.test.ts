@@ -9,6 +9,7 @@ import type { SessionOptions } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
 import { Redlock } from "@conclave/client/redlock";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { TokenServer } from "../../../packages/client/src/testing/token-server.ts";
 import { blockThread } from "../../contract/client/block-thread.ts";
 import { clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
@@ -82,17 +83,95 @@ describeEachServer(
       60_000,
     );
 
-    test("keeps all that shares a session with a lock, including a lock delay", async () => {
+    test("keeps the terms and shards beside a lock, and its delay", async () => {
       await using blocked = start("holds", SHORTEST_SESSION, 11_000);
       const { code, stderr } = await blocked.result(50_000);
       expect(code, stderr).toBe(0);
     }, 60_000);
 
-    test("keeps its locks and jobs up to the limits that it has set, but no term or shard", async () => {
+    test("keeps what its settings protect, and names the cause of every other loss", async () => {
       await using holder = start("limits", SHORTEST_SESSION, 12_000, ["--no-warnings"]);
       const { stdout, stderr } = await holder.result(50_000);
-      expect(stdout, stderr).toBe("kept: lock, once, queue, worker\n");
+      const unprotected = "the session was lost: stalled"; // A hold adds the advice to use a worker.
+      const overLimit = expect.stringContaining("maxHold or a job's timeout");
+      expect(JSON.parse(stdout), stderr).toEqual({
+        lock: "kept",
+        once: "kept",
+        queue: "kept",
+        worker: "kept",
+        phase: "kept",
+        "lock beside a timeout": "kept",
+        "leader with a worker": "kept",
+        "leader with a worker's default limit": expect.stringContaining("stallLimit (5000 ms)"),
+        leader: unprotected,
+        shard: unprotected,
+        renewWhile: unprotected,
+        stallLimit: expect.stringContaining("stallLimit (1000 ms)"),
+        maxHold: overLimit,
+        "once's timeout": overLimit,
+        "queue's timeout": overLimit,
+      });
     }, 60_000);
+
+    test.each([
+      ["--permission", "--allow-worker", ["--permission", "--allow-fs-read=*", "--allow-net"]],
+      [
+        "a bundle without threads",
+        "the standby thread has failed",
+        ["--import", `data:text/javascript,${encodeURIComponent(WITHOUT_WORKERS)}`],
+      ],
+    ])("under %s says why no thread has kept its lock", async (_, cause, flags) => {
+      await using holder = start("loss", SHORTEST_SESSION, 6_000, flags);
+      const { stdout, stderr } = await holder.result(50_000);
+      expect(stdout, stderr).toContain(cause);
+      expect(stdout).not.toContain("stallLimit");
+      await using refused = start("loss", WORKER, 0, flags);
+      expect((await refused.result()).stderr).toMatch(/"worker" cannot be used, because/);
+    });
+
+    test("says that the thread's token was rejected", async () => {
+      await using member = new TokenServer();
+      const auth = { username: "alice", password: "open-sesame" };
+      const args = [await member.start(), JSON.stringify({ auth, session: WORKER })];
+      await using holder = new RunningCommand(process.execPath, [
+        program.file,
+        ...args,
+        "session",
+        "8000",
+      ]);
+      await holder.waitForOutput(/opened/);
+      member.forgetTokens();
+      expect((await holder.result()).stdout).toContain("rejected the token of the standby thread");
+    });
+
+    test("blames a pause of the whole process, and not the stall limit", async () => {
+      await using holder = start("loss", { ...SHORTEST_SESSION, stallLimit: "4s" }, 3_000);
+      await holder.waitForOutput(/locked/);
+      holder.kill("SIGSTOP");
+      await sleep(7_000);
+      holder.kill("SIGCONT");
+      expect((await holder.result()).stdout).toContain("the whole process was paused");
+    });
+
+    test.each(["lock", "job", "phase"])(
+      "in its first %s keeps its term, but is not listed until it continues",
+      async (kind) => {
+        const { kv } = await clients.connect();
+        const leaseOf = async (prefix: string) => (await kv.getAll(prefix)).items[0]?.leaseId;
+        await using hung = start(`registered:${kind}`, SHORTEST_SESSION, 0);
+        await hung.waitForOutput(/registered/);
+        const leaseId = await leaseOf("e/");
+        expect(await leaseOf("web/")).toBe(leaseId);
+        hung.write("\n");
+        await hung.waitForOutput(/hanging/);
+        await expect.poll(() => leaseOf("web/")).toBeUndefined();
+        expect(await leaseOf("e/")).toBe(leaseId);
+        hung.endInput();
+        const { code, stderr } = await hung.result();
+        expect(code, stderr).toBe(0);
+        expect(stderr).toMatch(/CONCLAVE_SESSION_LOST.*It held the registration "web/);
+      },
+    );
 
     test("keeps its job, while another worker takes over the queue's delayed jobs", async () => {
       await using blocked = start("sweeper", SHORTEST_SESSION, 0);

@@ -1,6 +1,6 @@
 /** Uses the SDK, and blocks its event loop: `blocked-program.ts ENDPOINT OPTIONS SCENARIO MS`. */
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
 import { deferred } from "@conclave/base";
 import { type Client, connect, createClient, type SessionOptions } from "@conclave/client";
@@ -37,10 +37,14 @@ async function holdEverything(): Promise<AbortSignal[]> {
 
 async function leasedKeys(): Promise<string[]> {
   const { items } = await client.kv.getAll({ prefix: "" });
-  // A block passes a queue's own locks on to other workers.
+  // A block passes a queue's own locks on to other workers. Only a worker keeps a registration.
+  const passed =
+    JSON.parse(options).session.keepalive === "worker"
+      ? /\/(keeper|turn)\//
+      : /\/(keeper|turn)\/|held-web/;
   return items
     .filter(({ keyText, leaseId }) => leaseId !== 0n && keyText.includes("held-"))
-    .filter(({ keyText }) => !/\/(keeper|turn)\//.test(keyText))
+    .filter(({ keyText }) => !passed.test(keyText))
     .map(({ keyText, createRevision }) => `${keyText} ${createRevision}`);
 }
 
@@ -76,7 +80,7 @@ async function redlock(): Promise<void> {
   });
 }
 
-/** Prints for each kind of work whether its session has survived one block. */
+/** Prints for each kind of work whether its session has survived one block, or else why not. */
 async function limits(): Promise<void> {
   const given = JSON.parse(options);
   type Start = (client: Client, body: Parameters<Parameters<typeof signalOf>[0]>[0]) => unknown;
@@ -88,12 +92,22 @@ async function limits(): Promise<void> {
         .add(1)
         .then(() => each.queue("a").work(body, { timeout }));
   const lock: Start = ({ locks }, body) => locks.request("a", body);
+  const lead: Start = (each, body) => each.election("a").lead(body);
   const cases: Record<string, readonly [Start, SessionOptions?]> = {
     lock: [lock],
     once: [(each, body) => each.once("a", body)],
     queue: [queue()],
     worker: [lock, { keepalive: "worker" }],
-    leader: [(each, body) => each.election("a").lead(body)],
+    phase: [(each, body) => each.barrier("a", { parties: 1 }).enter().then(body)],
+    "lock beside a timeout": [
+      async (each, body) => {
+        await each.locks.acquire("b");
+        await queue(LIMIT_MS)(each, body);
+      },
+    ],
+    "leader with a worker": [lead, { keepalive: "worker", stallLimit: "1m" }],
+    "leader with a worker's default limit": [lead, { keepalive: "worker" }],
+    leader: [lead, { stallLimit: "1m" }],
     shard: [(each, body) => each.shards("a", { count: 1 }).run(body, { settle: 0 })],
     stallLimit: [lock, { stallLimit: "1s" }],
     renewWhile: [lock, { renewWhile: () => true }],
@@ -109,8 +123,46 @@ async function limits(): Promise<void> {
     await signalOf((body) => start(each, body));
   }
   block();
-  const survivors = [...clients].filter(([, { session }]) => session.state !== "lost");
-  console.log(`kept: ${survivors.map(([name]) => name).join(", ")}`);
+  const results = [...clients].map(([name, { session }]) => [name, lossOf(session.signal)]);
+  console.log(JSON.stringify(Object.fromEntries(results)));
+}
+
+const lossOf = ({ reason }: AbortSignal): string => reason?.message ?? "kept";
+
+/** Prints why a lock is lost in a block. */
+async function loss(): Promise<void> {
+  const { lost } = await client.locks.acquire("a");
+  console.log("locked");
+  block();
+  console.log(lossOf(lost));
+}
+
+/** Prints why a session without a lock is lost in a block. */
+async function session(): Promise<void> {
+  await client.session.open();
+  console.log("opened");
+  block();
+  console.log(lossOf(client.session.signal));
+}
+
+/** Hangs in its first lock, job or phase until its input ends, and then waits to be listed again. */
+async function registered(kind: string): Promise<void> {
+  const registration = await client.services.register("web", { addr: "a:1" });
+  await client.election("e").campaign();
+  await client.queue("a").add(1);
+  const { promise: resumed, resolve } = deferred<void>();
+  const hang = (): void => {
+    console.log("hanging");
+    readFileSync(0);
+    resolve();
+  };
+  console.log("registered");
+  readSync(0, Buffer.alloc(1));
+  if (kind === "lock") await client.locks.request("a", hang);
+  else if (kind === "job") client.queue("a").work(hang);
+  else await client.barrier("a", { parties: 1 }).enter().then(hang);
+  await resumed;
+  while ((await client.kv.get(registration.key)) === null) await sleep(50);
 }
 
 /** Prints the numbers of threads and of sockets. Requires Linux. */
@@ -186,14 +238,25 @@ async function abandonJobs(): Promise<void> {
   await signalOf((body) => owners.push(client.queue("mails").work(body)));
   await signalOf((body) => owners.push(client.schedule("report", "* * * * * *", body)));
   for (const owner of owners) void owner.close();
-  await client.close({ grace: 0 }); // Otherwise the jobs keep their holds until the lease ends.
+  await client.close({ grace: 0 });
 }
 
 const isReloaded = import.meta.url.includes("?");
 if (scenario === "abandon") await abandonJobs();
 else if (!isReloaded) {
-  await { redlock, recipes, holds, limits, price, reload, sweeper, backlog }[
-    scenario as "recipes"
-  ]();
+  const [name, kind = ""] = scenario!.split(":");
+  await {
+    loss,
+    session,
+    registered: () => registered(kind),
+    redlock,
+    recipes,
+    holds,
+    limits,
+    price,
+    reload,
+    sweeper,
+    backlog,
+  }[name as "recipes"]();
   process.exit();
 }

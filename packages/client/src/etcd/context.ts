@@ -1,8 +1,8 @@
-import { Lifecycle } from "../lifecycle/lifecycle.ts";
+import { Lifecycle, waitAtMost } from "../lifecycle/lifecycle.ts";
 import { must } from "../support/arguments/arguments.ts";
-import { OperationLimit } from "../support/async/abort.ts";
+import { OperationLimit, pause } from "../support/async/abort.ts";
 import { isCertificateFailure, isOutage, retryAfter } from "../support/runtime/retry.ts";
-import type { Runtime } from "../support/runtime/runtime.ts";
+import { forUpkeep, type Runtime } from "../support/runtime/runtime.ts";
 import { Namespace } from "./kv/keys.ts";
 import { Kv } from "./kv/kv.ts";
 import type { Op } from "./kv/op.ts";
@@ -23,6 +23,11 @@ import { WatchHub } from "./watch/watch-hub.ts";
 /** Everything that the recipes of one client share. All per-client state is reachable from here. */
 export class ClientContext {
   readonly runtime: Runtime;
+  /**
+   * For the loops that keep a hold. They continue while a callback outlasts the client, without
+   * keeping the process alive.
+   */
+  readonly upkeep: { readonly runtime: Runtime; readonly closed: AbortSignal };
   readonly transport: Transport;
   readonly connection: Connection;
   readonly namespace: Namespace;
@@ -43,6 +48,7 @@ export class ClientContext {
   readonly #leaderHub: WatchHub;
   readonly #closed = new AbortController();
   readonly #disconnected = new AbortController();
+  #disconnecting: Promise<void> | null = null;
   readonly #state = new Map<unknown, unknown>();
 
   constructor(caller: ClosableCaller, settings: ClientSettings, runtime: Runtime) {
@@ -51,9 +57,11 @@ export class ClientContext {
     this.transport = new Transport(caller, runtime, settings.transport);
     this.connection = new Connection(this.transport, runtime, settings.session.ttlMs);
     this.namespace = new Namespace(settings.namespace);
-    this.hub = new WatchHub(this.transport, runtime, () => this.freeWatches());
-    this.#leaderHub = new WatchHub(this.transport, runtime, () => this.freeWatches());
-    this.sessions = new Sessions(this.transport, runtime, settings.session, settings.worker);
+    const lasting = forUpkeep(runtime);
+    this.upkeep = { runtime: lasting, closed: this.disconnected };
+    this.hub = new WatchHub(this.transport, lasting, () => this.freeWatches());
+    this.#leaderHub = new WatchHub(this.transport, lasting, () => this.freeWatches());
+    this.sessions = new Sessions(this.transport, lasting, settings.session, settings.worker);
     this.kv = new Kv(this.transport, this.namespace);
     this.leases = new Leases(this.transport, this.namespace, runtime);
   }
@@ -137,29 +145,40 @@ export class ClientContext {
   /**
    * Ends the sessions, the watches and the connections. Never rejects.
    * @param isForced whether to end the sessions under running callbacks. Otherwise those sessions
-   *   and the connections remain until the callbacks have ended or the leases run out
+   *   and the connections remain until the callbacks have ended, or for their `stallLimit`
    */
   async close(isForced = true): Promise<void> {
     // A program need not await its writes, and cannot tell which of them have been sent.
-    const burst = this.transport.admission.finishBurst(this.transport.timeoutMs);
+    const burst = this.transport.admission.finishBurst(this.#closingTimeoutMs);
     if (burst !== null) await burst;
     const busy = isForced ? [] : this.lifecycle.busyHolders;
     this.#closed.abort(closedError());
     if (busy.length === 0) return await this.#disconnect();
     const expired = this.sessions.runOut();
-    this.#closeWatches();
+    for (const hub of [this.hub, this.#leaderHub]) hub.keepOnlyGuards(closedError());
+    this.runtime.upkeep?.unref();
     const ended = Promise.all(busy.map((section) => section.untilEnded()));
     void Promise.race([ended, expired]).then(() => this.#disconnect());
+    // The caller may exit at once, and Node prints the shutdown's warning only in the next tick.
+    await pause(this.runtime.clock, 0);
   }
 
-  #closeWatches(): void {
-    for (const hub of [this.hub, this.#leaderHub]) hub.close(closedError());
+  get #closingTimeoutMs(): number {
+    return this.lifecycle.timeToCloseMs(this.transport.timeoutMs);
   }
 
-  async #disconnect(): Promise<void> {
+  #disconnect(): Promise<void> {
+    this.#disconnecting ??= this.#endSessionsAndConnections();
+    return this.#disconnecting;
+  }
+
+  async #endSessionsAndConnections(): Promise<void> {
     this.#disconnected.abort(closedError());
-    await this.sessions.closeAll("shutdown");
-    this.#closeWatches();
+    const ended = this.sessions.closeAll("shutdown");
+    const limitMs = this.#closingTimeoutMs;
+    const isShortened = limitMs < this.transport.timeoutMs;
+    await (isShortened ? waitAtMost(this.runtime.clock, limitMs, ended) : ended);
+    for (const hub of [this.hub, this.#leaderHub]) hub.close(closedError());
     this.transport.close();
     this.connection.onChange("closed");
     this.#caller.close();

@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { seededPrng, systemClock } from "@conclave/base";
 import type { Runtime } from "../support/runtime/runtime.ts";
+import { Upkeep } from "../support/runtime/upkeep.ts";
 import { beforeContinuations } from "./stall-guard.ts";
 
 /** The runtime of a real process. */
@@ -11,5 +12,5 @@ export function systemRuntime(): Runtime {
   const backgroundClock = systemClock({ countsSuspends: true });
   const prng = seededPrng((high! & 0x1f_ffff) * 2 ** 32 + low!);
   const name = `${process.pid}@${encodeURIComponent(hostname())}`;
-  return { clock, backgroundClock, prng, beforeContinuations, process: name };
+  return { clock, backgroundClock, upkeep: new Upkeep(), prng, beforeContinuations, process: name };
 }

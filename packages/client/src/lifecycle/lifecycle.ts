@@ -8,7 +8,7 @@
  * | first | `grace` | endless holders are asked to stop; waits of new work reject | no anonymous holder is left |
  * | first | `refusing` | all waits outside any section reject | no holder or earlier call is left |
  * | second | `stopping` | all holders are asked to stop; only late sections can wait | no callback or late section runs |
- * | | `expired` | all waits reject | |
+ * | | `expired` | all waits reject | no young holder is left, or after 5 s |
  * | | `finished` | loops end without an error | |
  *
  * A {@link Section} is running work, and a {@link Wait} is its request for a lock, a barrier or a
@@ -20,6 +20,7 @@
  *   meanwhile may be its own.
  * - A section is *late* if it began after the start of the first period, and so has not had all of
  *   it. Any other section that reaches the second period is longer than `grace`.
+ * - A holder is *young* if it began in the second period, and is not yet as old as `grace`.
  * - A section is *refused* if the shutdown has rejected one of its waits, or stopped one of its
  *   inner holders. A job that is refused has skipped work, and does not count as done.
  * - A hold that a section acquires in the second period is not asked to stop: it is needed to
@@ -31,6 +32,7 @@ import { type Clock, deferred } from "@conclave/base";
 import { ownersOnStack } from "../host/named-wrappers.ts";
 import { Callbacks } from "../support/async/callbacks.ts";
 import { type Holder, OpenSections, Section, type Work } from "./section.ts";
+import { warnOfOverrun } from "./shutdown-warnings.ts";
 import { type Stage, Stages } from "./stages.ts";
 
 /** How long a `close` without a grace period waits for running callbacks. ms */
@@ -39,6 +41,8 @@ const CLOSE_WAIT_MS = 5_000;
 const CHECK_MS = 50;
 /** How long it then continues, so that the holders can release. ms */
 const RELEASE_MS_MAX = 1_000;
+/** The most that a client and its parts spend in `expired` together. ms */
+const OVERTIME_MS_MAX = 5_000;
 
 /** A wait for a lock, a barrier or a retry. */
 export interface Wait {
@@ -73,6 +77,10 @@ export class Lifecycle {
   readonly #afterDrains: (() => Promise<void>)[] = [];
   #graceMs = 0;
   #graceOver: Promise<void> | undefined;
+  /** Null before a shutdown. */
+  #clock: Clock | null = null;
+  /** The time spent in `expired` so far. */
+  #overtimeMs = 0;
 
   constructor() {
     this.#waitOfNewWork = { sections: [], stages: this.stages, endsAt: "grace", end() {} };
@@ -84,14 +92,19 @@ export class Lifecycle {
     return this.stages.signalOf("finished");
   }
 
-  /** The length of a period, once a shutdown has started. Other versions of the SDK read it. */
-  get graceMs(): number {
-    return this.#graceMs;
+  /** Describes each holder of the program that has not finished. */
+  get holders(): readonly string[] {
+    const holders = this.#holders.all.filter(({ isInternal }) => !isInternal);
+    return holders.map((section) => section.holder!.describe());
   }
 
-  /** Describes each holder that has not finished. Other versions of the SDK read it. */
-  get holders(): readonly string[] {
-    return this.#holders.all.map((section) => section.holder!.describe());
+  /**
+   * How long the revocations after a shutdown may take. They and `expired` share the client's
+   * timeout and one more second, on which the limits of supervisors rely.
+   */
+  timeToCloseMs(timeoutMs: number): number {
+    const leftMs = Math.max(RELEASE_MS_MAX, timeoutMs + RELEASE_MS_MAX - this.#overtimeMs);
+    return Math.min(timeoutMs, leftMs);
   }
 
   /** Whether this client holds anything. */
@@ -120,6 +133,9 @@ export class Lifecycle {
     section.requesters = requesters;
     this.#holders.add(section);
     section.isEndless = holder.isEndless;
+    if (this.#clock !== null && stages.hasReached("stopping")) {
+      section.youngUntilMs = this.#clock.nowMs() + stages.periodMs;
+    }
     if (holder.isEndless) this.#addAnonymous(section);
     const asksAt = holder.isEndless ? "grace" : "stopping";
     if (requesters.length === 0 && stages.hasReached(asksAt)) section.askToStop();
@@ -239,6 +255,7 @@ export class Lifecycle {
   /** Runs all stages. `grace` starts synchronously if there is nothing to drain. */
   async shutDown(clock: Clock, graceMs: number): Promise<void> {
     const { stages } = this;
+    this.#clock = clock;
     this.#advance(stages, "draining");
     this.#graceMs = Math.max(this.#graceMs, graceMs);
     // Even without a registration, this lets the other listeners of a signal extend the shutdown.
@@ -251,6 +268,7 @@ export class Lifecycle {
       const periodsOver = this.#runPeriods(clock);
       this.#graceOver = Promise.race([periodsOver, this.#holders.untilEmpty()]);
       await periodsOver;
+      warnOfOverrun(this.holders, stages.periodMs);
     }
     this.#advance(stages, "finished");
   }
@@ -288,6 +306,7 @@ export class Lifecycle {
     const allEnded = ended.then(async () => {
       while (holders().length > 0) await Promise.all(holders().map((each) => each.untilEnded()));
     });
+    this.#clock = clock;
     part.startGracePeriod(graceMs);
     this.#advance(part, "refusing");
     for (const section of holders()) if (section.isEndless) section.askToStop();
@@ -298,6 +317,7 @@ export class Lifecycle {
       await waitAtMost(clock, part.periodMs, ended);
       const isNeeded = (each: Section) => each.stages === part && needsSecondPeriod(each, []);
       await this.#waitForHolders(clock, endMs - clock.nowMs(), isNeeded);
+      await this.#expire(clock, part, () => allEnded);
     }
     this.#advance(part, "finished");
   }
@@ -317,10 +337,25 @@ export class Lifecycle {
       (each, closers) => !this.#hasHadBothPeriods(each) && needsSecondPeriod(each, closers),
     );
 
-    // A job that only waits for another process can still hand itself back.
-    const hasWaits = !this.#waits.isEmpty;
+    await this.#expire(clock, stages, untilReleased);
+  }
+
+  /** Grants no further lock, and lets the young holders finish. */
+  async #expire(clock: Clock, stages: Stages, untilReleased: () => Promise<void>): Promise<void> {
+    const startedMs = clock.nowMs();
+    const endMs = startedMs + OVERTIME_MS_MAX - this.#overtimeMs;
+    const isYoung = (each: Section, closers: readonly object[]): boolean =>
+      (stages === this.stages || each.stages === stages) &&
+      clock.nowMs() < each.youngUntilMs &&
+      needsSecondPeriod(each, closers);
+    // A job whose wait or next step is refused can still hand itself back.
+    const hasWaits = stages === this.stages && !this.#waits.isEmpty;
+    const mayEndSoon = hasWaits || this.#holders.all.some((each) => isYoung(each, []));
     this.#advance(stages, "expired");
-    if (hasWaits) await waitAtMost(clock, RELEASE_MS_MAX, untilReleased());
+    if (!mayEndSoon) return;
+    await this.#waitForHolders(clock, endMs - startedMs, isYoung);
+    await waitAtMost(clock, Math.min(RELEASE_MS_MAX, endMs - clock.nowMs()), untilReleased());
+    this.#overtimeMs += clock.nowMs() - startedMs;
   }
 
   /** Whether a holder, or every shard of a worker, belongs to a part that has finished. */

@@ -1,6 +1,7 @@
 import { getEventListeners } from "node:events";
 import { enableGuard } from "../host/stall-guard.ts";
 import { onAbort } from "../support/async/abort.ts";
+import { outsideBody } from "./transaction-body.ts";
 
 const { prototype } = AbortSignal;
 const abortedOf = Object.getOwnPropertyDescriptor(prototype, "aborted")!.get!;
@@ -107,7 +108,8 @@ export class OwnershipSignal implements Disposable {
 
   #dispatch(controller: AbortController, reason: unknown): void {
     const isNoticed = hasListener(controller.signal);
-    controller.abort(reason);
+    // The loss may be found by a timer or a read of a transaction's body.
+    outsideBody(() => controller.abort(reason));
     // The assignment discards the reads by the runtime and by stale listeners.
     this.#wasAbortSeen = isNoticed;
   }

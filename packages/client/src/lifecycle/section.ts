@@ -40,6 +40,10 @@ export class Section implements Disposable {
   isEndless = false;
   /** For a holder: whether a shutdown has asked it to stop. */
   wasAsked = false;
+  /** For a holder: whether the SDK holds it for its own coordination, so that no warning names it. */
+  isInternal = false;
+  /** For a holder of the second period: when it will have had a whole period. Monotonic ms. */
+  youngUntilMs: number = Number.NEGATIVE_INFINITY;
   /** Null for a callback or a call. */
   holder: Holder | null = null;
   /** For a hold: whether a callback has run under it, which then is a section of its own. */

@@ -33,8 +33,8 @@ export async function runAsBody<Value>(
 }
 
 /**
- * Starts work of the SDK that is not part of the calling body. A connection that it opens would
- * otherwise pass the body's context on to the listeners of other tasks.
+ * Starts work of the SDK that is not part of the calling body. A connection that it opens, or a
+ * signal that it aborts, would otherwise pass the body's context on to the listeners of other tasks.
  */
 export function outsideBody<Result>(work: () => Result): Result {
   return enclosingRuns.getStore() === undefined ? work() : enclosingRuns.run([], work);

@@ -118,10 +118,17 @@ export type TlsClientOptions = Partial<
 /**
  * Connects over TCP or unix sockets, with TLS where the endpoint's scheme or the presence of `tls` asks for it.
  * With `announcesClose`, only the exit of the process closes a connection without GOAWAY.
+ * `onSocket` receives each socket before it connects.
  */
 export function socketDial(
   tls: TlsClientOptions | undefined,
-  { announcesClose = false }: { readonly announcesClose?: boolean } = {},
+  {
+    announcesClose = false,
+    onSocket,
+  }: {
+    readonly announcesClose?: boolean;
+    readonly onSocket?: ((socket: Socket) => void) | undefined;
+  } = {},
 ): Dial {
   if (IS_WORKERD && (tls?.ca ?? tls?.cert ?? tls?.pfx) !== undefined) {
     throw new TypeError("tls: workerd ignores certificates; use a CA that it trusts, and auth");
@@ -130,6 +137,7 @@ export function socketDial(
     const encrypted = target.tls ?? tls !== undefined;
     const reads = directReads(() => socket);
     const socket: Socket = encrypted ? openTls(target, tls ?? {}, reads) : openPlain(target, reads);
+    onSocket?.(socket);
     let over = false;
     let failure: Error | null = null;
     socket.on("error", (error) => {

@@ -15,12 +15,12 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("a thread that hangs for longer than its stall limit is no longer renewed, and is notified first", async () => {
-      // The worker thread has no manual clock. These are the shortest times that a stall of the machine does not reach.
+      // The standby thread has no manual clock. This is the shortest TTL that a stall of the machine does not reach.
       const session = {
         ttl: "6s",
         margin: "200ms",
         keepalive: "worker",
-        stallLimit: "3s",
+        stallLimit: "1s",
       } as const;
       const [holder, other] = [await clients.connect({ session }), await clients.connect()];
       const lock = await holder.locks.acquire("job");
@@ -32,7 +32,7 @@ describeEachServer(
       await goesOn;
       expect(order).toEqual(["aborted", "goes on"]);
       expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "stalled" });
-      // The last renewal was sent 4 s ago or earlier. A lease that is still renewed has about 4 s or more left.
+      // The last renewal was sent 6 s ago or earlier. A lease that is still renewed has about 4 s or more left.
       expect((await other.leases.timeToLive(leaseId))?.remaining ?? 0).toBeLessThan(3_000);
     });
 

@@ -139,6 +139,7 @@ async function* readStream(
   const stopListening = onAbort(signal, () => reader.end(null));
   stream.send(since === undefined ? {} : { since });
   stream.halfClose();
+  transport.activeClock.retain(); // Like a unary call, it keeps the process of a closed client alive.
   try {
     for await (const chunk of reader) {
       if (needsCheck) await checkLeader(transport, stream.endpoint, signal);
@@ -159,6 +160,8 @@ async function* readStream(
   } finally {
     stopListening();
     stream.cancel();
+    transport.activeClock.release();
+    transport.activeClock.rest();
   }
 }
 

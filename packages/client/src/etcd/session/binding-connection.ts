@@ -4,6 +4,7 @@ import { FailoverBind, Lease, PROCESS_ID_HEADER } from "@conclave/wire";
 import { onAbort } from "../../support/async/abort.ts";
 import { isOutage } from "../../support/runtime/retry.ts";
 import type { BindingNetwork, Runtime } from "../../support/runtime/runtime.ts";
+import type { Upkeep } from "../../support/runtime/upkeep.ts";
 import { tlsDial } from "../transport/tls-files.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
@@ -11,6 +12,7 @@ import type { WorkerConnection } from "./shared-cells.ts";
 /** Returns the network of this process, or the reason why a closed socket would not prove that the process has exited. */
 export function systemNetwork(
   connection: WorkerConnection | null,
+  upkeep?: Upkeep,
 ): BindingNetwork | "custom-transport" | "worker-thread" | "platform" {
   if (connection === null) return "custom-transport";
   // Node closes the sockets of a terminated thread without running any of its code.
@@ -20,7 +22,7 @@ export function systemNetwork(
   // Bun and Deno have sockets of their own.
   const { bun, deno } = process.versions;
   if (bun !== undefined || deno !== undefined) return "platform";
-  const dial = tlsDial(connection.tls, { announcesClose: true });
+  const dial = tlsDial(connection.tls, { announcesClose: true, onSocket: upkeep?.addSocket });
   return {
     endpoints: [...new Set(connection.endpoints)],
     dial,

@@ -116,7 +116,8 @@ export class Bindings {
 
   /** Keeps `target` bound to the life of this process, at whichever member accepts it, until one of the signals aborts. */
   bind(target: BindingTarget, ...signals: readonly AbortSignal[]): Binding {
-    const network = this.#runtime.bindingNetwork ?? systemNetwork(this.#connectionOptions);
+    const { bindingNetwork, upkeep } = this.#runtime;
+    const network = bindingNetwork ?? systemNetwork(this.#connectionOptions, upkeep);
     if (typeof network === "string") return { reason: network, settled: async () => {} };
     const first = deferred<void>();
     const binding = {

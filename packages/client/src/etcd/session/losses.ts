@@ -34,6 +34,15 @@ export class Losses {
     this.#pending.delete(hold);
   }
 
+  /** Records that the program has seen the losses of these holds. */
+  markSeen(isSeen: (hold: LostHold) => boolean): void {
+    for (const hold of this.#pending.keys()) {
+      if (!isSeen(hold)) continue;
+      this.#pending.delete(hold);
+      hold.takeUnseenLoss();
+    }
+  }
+
   /**
    * Ends the lost holds of `session`, or of all sessions.
    * @throws the first of their losses that the program has not seen

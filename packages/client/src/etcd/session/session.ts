@@ -26,6 +26,7 @@ import {
   type ResolvedSessionOptions,
   resolveSessionOptions,
   type SessionOptions,
+  STALL_LIMIT_DEFAULT_MS,
 } from "./session-options.ts";
 import { stallCauseOf, stallWithoutThread } from "./stall-cause.ts";
 import { BEAT_EVERY_MS } from "./standby.ts";
@@ -365,14 +366,21 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * Stops renewing the lease, because the client has closed. Resolves when it is lost.
+   * The client has closed under a running callback. Renews the lease for `stallLimit`, because the
+   * callback may hang, and then lets it expire. Resolves when it is lost.
    * @internal
    */
   async runOut(): Promise<void> {
-    if (this.#phase.kind !== "live") return await this.end("shutdown");
-    this.#isRunningOut = true;
-    this.#phase.keepAlive.stop();
+    const phase = this.#phase;
+    if (phase.kind !== "live") return await this.end("shutdown");
+    const { givenStallLimitMs, blockLimitMs } = this.#options;
+    const limitMs = Math.max(givenStallLimitMs ?? STALL_LIMIT_DEFAULT_MS, blockLimitMs);
+    const timer = this.#parts.runtime.clock.setTimer(limitMs, () => {
+      this.#isRunningOut = true;
+      phase.keepAlive.stop();
+    });
     await new Promise<void>((resolve) => void onAbort(this.internalSignal, () => resolve()));
+    timer.cancel();
   }
 
   /** Sets what {@link close} awaits before it revokes. Requires: it never rejects. @internal */

@@ -91,7 +91,12 @@ export class Sessions {
   unprotected(): Session {
     if (!this.#outlastsBlocks) return this.usable();
     if (this.#unprotected === null || this.#unprotected.state === "lost") {
-      const own = { keepalive: "main", stallLimitMs: 0, blockLimitMs: 0, isInternal: true } as const;
+      const own = {
+        keepalive: "main",
+        stallLimitMs: 0,
+        blockLimitMs: 0,
+        isInternal: true,
+      } as const;
       this.#unprotected = this.#make({ ...this.#options, ...own });
     }
     return this.#unprotected;
@@ -157,7 +162,7 @@ export class Sessions {
     this.#standby?.close();
   }
 
-  /** Stops renewing the sessions, and opens no others. Resolves when all have ended. */
+  /** Renews the sessions only for their `stallLimit`, and opens no others. Resolves when all have ended. */
   async runOut(): Promise<void> {
     this.#closed.abort();
     await Promise.all([...this.#all].map((session) => session.runOut()));

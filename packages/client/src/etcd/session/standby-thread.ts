@@ -4,10 +4,10 @@ import { Worker } from "node:worker_threads";
 import { messageOf } from "../../support/errors/errors.ts";
 import { ONCE, warn } from "../../support/errors/warn.ts";
 import { defaultCasUnless } from "./default-cas.ts";
+import renewalsScript from "./renewals-main.ts?script";
 import { Heartbeat, sharedNowMs } from "./shared-cells.ts";
 import script from "./standby-main.ts?script";
 import { StandbyCounts, type StandbyRequest, type StandbyStart } from "./standby-protocol.ts";
-import renewalsScript from "./renewals-main.ts?script";
 
 /** Requests that the thread has not read. Count. Beyond it, the thread is given up. */
 export const UNREAD_MAX = 50_000;

@@ -6,7 +6,7 @@ import { noLeader } from "@conclave/wire/etcd-errors";
 import { durationMs } from "../../support/arguments/limits.ts";
 import { OperationLimit, onAbort, orAborted } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
-import type { Runtime } from "../../support/runtime/runtime.ts";
+import { forUpkeep, type Runtime } from "../../support/runtime/runtime.ts";
 import { DeferredStream } from "./deferred-stream.ts";
 import type { TokenStreamHandler } from "./message-stream.ts";
 import { AuthDisabledError, isTokenRefusal } from "./status-errors.ts";
@@ -228,7 +228,9 @@ export function withAuth(
   const { refresh } = auth;
   const refreshMs = refresh === undefined ? undefined : durationMs(refresh, "auth.refresh");
   const refreshMsOf = (token: string) => refreshMs ?? refreshAfterMs(token, Date.now(), ttlMs);
-  const tokens = new TokenRefresher(fetch, runtime, refreshMsOf, () => signedIn.reopenStreams());
+  const tokens = new TokenRefresher(fetch, forUpkeep(runtime), refreshMsOf, () =>
+    signedIn.reopenStreams(),
+  );
   transport.onReachability = (failure) => {
     const isKnown = failure?.code === "TIMEOUT" && tokens.failure !== null;
     if (!isKnown) tokens.failure = failure && descriptionOf(failure, transport);

@@ -1,4 +1,5 @@
 import { createChannel, systemResolve } from "@conclave/rpc";
+import type { Upkeep } from "../../support/runtime/upkeep.ts";
 import { type TlsOptions, tlsDial } from "./tls-files.ts";
 import type { ClosableCaller } from "./transport.ts";
 
@@ -24,6 +25,8 @@ export type OpenTransport = (
 export function openChannel(
   endpoints: readonly string[],
   tls: TlsOptions | undefined,
+  upkeep?: Upkeep,
 ): ClosableCaller {
-  return createChannel({ endpoints, limits: LIMITS, resolve: systemResolve, dial: tlsDial(tls) });
+  const dial = tlsDial(tls, { onSocket: upkeep?.addSocket });
+  return createChannel({ endpoints, limits: LIMITS, resolve: systemResolve, dial });
 }

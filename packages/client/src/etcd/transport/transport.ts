@@ -6,6 +6,7 @@ import {
   type Failover,
   type Members,
   type TlsClientOptions as TlsOptions,
+  type UnaryCallback,
   withoutCredentials,
 } from "@conclave/rpc";
 import {
@@ -18,6 +19,7 @@ import {
   type TxnRequestInit,
   Watch,
 } from "@conclave/wire";
+import { outsideBody } from "../../lifecycle/transaction-body.ts";
 import type { CallBounds } from "../../support/arguments/limits.ts";
 import { endedBy, orAborted } from "../../support/async/abort.ts";
 import { ConclaveError, type Outcome } from "../../support/errors/errors.ts";
@@ -588,7 +590,7 @@ export class Transport {
       const options = this.#optionsOf(call);
       const { clock } = this.#runtime;
       const startedMs = clock.nowMs();
-      this.#caller.unary(method.path, bytes, options, (received, response) => {
+      const onEnd: UnaryCallback = (received, response) => {
         const status = remoteCancelAsOutage(received, options, clock.nowMs() - startedMs);
         if (this.#isResent(call, status)) return resolve(this.#attempt(call));
         call.status = status;
@@ -598,7 +600,8 @@ export class Transport {
         } catch (cause) {
           reject(protocolError(method.path, effect, cause));
         }
-      });
+      };
+      outsideBody(() => this.#caller.unary(method.path, bytes, options, onEnd));
     });
   }
 
@@ -678,7 +681,9 @@ export class Transport {
       },
       onFailed: (error, status) => failover && this.#onFailed(error, status),
     };
-    return openMessageStream(this.#caller, method, options, handler, observer, this.wording);
+    return outsideBody(() =>
+      openMessageStream(this.#caller, method, options, handler, observer, this.wording),
+    );
   }
 
   /** Lets the console show the process behind a lease. etcd ignores the header. */

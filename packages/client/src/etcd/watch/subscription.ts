@@ -18,6 +18,8 @@ export interface WatchSpec extends KeyRange {
   readonly cluster?: ClusterIds;
   /** Whether the first request may start at the compacted revision, as in etcd's API. Default false. */
   readonly isExactStart?: boolean;
+  /** Whether it tells a holder of its loss, and so continues after the client's `close`. Default false. */
+  readonly guardsHold?: boolean;
 }
 
 /** Receives the events. Called from the stream's callback, never after `close`. */

@@ -120,6 +120,11 @@ export class WatchHub implements WatchStreamOwner {
     for (const subscription of [...this.#subscriptions]) subscription.fail(error);
   }
 
+  /** Fails every watch with `error`, except those that guard a hold. */
+  keepOnlyGuards(error: ConclaveError): void {
+    for (const each of [...this.#subscriptions]) if (!each.spec.guardsHold) each.fail(error);
+  }
+
   attach(subscription: Subscription): void {
     if (subscription.stream !== null) return;
     if (this.#reopening !== null) return; // The timer attaches all subscriptions.

@@ -17,7 +17,7 @@ export type HolderLifecycle = TaskLifecycle &
 /** For an adapter that shuts the client down in the hooks of a framework. */
 type HostLifecycle = Pick<
   Lifecycle,
-  "openPart" | "sectionOf" | "startGracePeriod" | "drain" | "shutDownPart" | "finished" | "holders"
+  "openPart" | "sectionOf" | "startGracePeriod" | "drain" | "shutDownPart"
 >;
 
 export interface AdapterContext extends KeysContext, Pick<ClientContext, "readAll"> {

@@ -4,13 +4,12 @@ import { connect } from "../../connect.ts";
 import type { ConnectOptions } from "../../etcd/options.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import type { Work } from "../../lifecycle/section.ts";
-import { warnOfOverrun, warnOfUnseenLoss } from "../../lifecycle/shutdown-warnings.ts";
+import { warnOfUnseenLoss } from "../../lifecycle/shutdown-warnings.ts";
 import type { Stages } from "../../lifecycle/stages.ts";
 import { enclosingSections } from "../../lifecycle/work-context.ts";
 import { enclosingHolds } from "../../recipes/locks/task-holds.ts";
 import { checkOptions } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
-import { onAbort } from "../../support/async/abort.ts";
 import { contextOf } from "./adapter-context.ts";
 import {
   type Application,
@@ -162,11 +161,9 @@ export class ClientLifecycle implements Application {
   async onApplicationShutdown(): Promise<void> {
     running.delete(this);
     if (this.#options.client !== undefined) return;
-    const { lifecycle } = contextOf(this.client);
-    if (this.#graceMs > 0) {
-      onAbort(lifecycle.finished, () => warnOfOverrun(lifecycle.holders, this.#graceMs));
-    }
-    await this.client.close({ grace: this.#graceLeftMs }).catch(warnOfUnseenLoss);
+    // A grace of 0 would release the holds of running callbacks.
+    const grace = this.#graceMs > 0 ? Math.max(1, this.#graceLeftMs) : 0;
+    await this.client.close({ grace }).catch(warnOfUnseenLoss);
   }
 
   async #start(instance: object, isStatic: boolean): Promise<void> {

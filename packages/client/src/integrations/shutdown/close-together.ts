@@ -1,10 +1,6 @@
 import { deferred } from "@conclave/base";
 import type { Client } from "../../client.ts";
-import { warnOfOverrun, warnOfUnseenLoss } from "../../lifecycle/shutdown-warnings.ts";
-import { onAbort } from "../../support/async/abort.ts";
-
-/** Several shutdowns can include one client, whose late holders are named once. */
-const reported = new WeakSet<Client>();
+import { warnOfUnseenLoss } from "../../lifecycle/shutdown-warnings.ts";
 
 /**
  * Closes clients gracefully. None refuses work until all have drained and `afterDrains` is done,
@@ -22,14 +18,7 @@ export async function closeTogether(
       drains[index]!.resolve();
       return ready;
     };
-    const warn = () => {
-      const longestMs = client.context.lifecycle.graceMs;
-      if (longestMs > 0 && !reported.has(client)) warnOfOverrun(holdersOf(client), longestMs);
-      reported.add(client);
-    };
-    const stopListening = onAbort(client.context?.lifecycle.finished, warn);
     await Promise.resolve(client.close({ grace: graceMs, afterDrain })).catch(warnOfUnseenLoss);
-    stopListening();
     await afterDrain(); // A client that was closed earlier does not call it.
   });
   await Promise.all([ready, ...closes]);

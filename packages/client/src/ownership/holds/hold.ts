@@ -119,7 +119,6 @@ export class Hold extends Ownership implements AsyncDisposable {
   #isReleasedLate = false;
   /** Whether a release or a close has found that a key was gone. */
   #wasFoundGone = false;
-  #isInternal = false;
   /** Ends its protection against a block. Null if it has none. */
   #unprotect: (() => void) | null = null;
   #state: HoldState = { kind: "held" };
@@ -154,7 +153,8 @@ export class Hold extends Ownership implements AsyncDisposable {
       onGuardFailed: () => this.onGuardFailed(),
     });
     const { maxHoldMs = null } = settings;
-    this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
+    const timer = context.runtime.clock.setTimer(WATCH_AFTER_MS, () => this.#watchOwnKeys(grant));
+    this.#stops.push(() => timer.cancel());
     if (!this.isTerm && !settings.isInternal) this.#unprotect = this.session.protect(maxHoldMs);
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"), true);
     context.runtime.onHold?.(this);
@@ -291,7 +291,8 @@ export class Hold extends Ownership implements AsyncDisposable {
    * Releases the lock or term. It may be called again.
    * @returns `"already-lost"` after a loss that the program has seen; `"unknown"` if the server
    * did not respond
-   * @throws LockLostError if it was lost, and no error or signal has shown the program that
+   * @throws LockLostError if it was lost, and no error or signal has shown the program that. If
+   * nobody awaits the call, that is no unhandled rejection
    *
    * @example
    * ```ts
@@ -304,11 +305,13 @@ export class Hold extends Ownership implements AsyncDisposable {
     if (refusal !== null) return refusal;
     const over = this.#release();
     if (this.isLossSeen) return over;
-    return over.then((result) => {
+    const checked = over.then((result) => {
       const loss = this.takeUnseenLoss();
       if (loss !== null) throw loss;
       return result;
     });
+    checked.catch(() => {}); // A listener cannot await it, and the loss concerns no other work.
+    return checked;
   }
 
   #release(): Promise<ReleaseResult> {
@@ -361,7 +364,7 @@ export class Hold extends Ownership implements AsyncDisposable {
 
   /** The SDK holds it for its own coordination, so the program is not told of a loss. @internal */
   markInternal(): void {
-    this.#isInternal = true;
+    this.section.isInternal = true;
     this.isLossSeen = true;
   }
 
@@ -405,6 +408,18 @@ export class Hold extends Ownership implements AsyncDisposable {
     return this.release().then(() => {});
   }
 
+  /**
+   * For `using` without `await`, which only TypeScript refuses before the lock is acquired. It
+   * releases in the background.
+   * @throws LockLostError as {@link release} does, if the loss is known already
+   * @internal
+   */
+  [Symbol.dispose](): void {
+    void this.#release();
+    const loss = this.takeUnseenLoss();
+    if (loss !== null) throw loss;
+  }
+
   /** Aborts {@link signal} when `stop` aborts. The hold itself continues until it is released. @internal */
   endWith(stop: AbortSignal): void {
     const abort = () => this.askToStop(() => endedBy(stop, "not-applied"));
@@ -436,7 +451,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   }
 
   #after(delayMs: number, act: () => void, isSkippable = false): void {
-    const timer = this.context.runtime.clock.setTimer(delayMs, act, isSkippable);
+    const timer = this.context.upkeep.runtime.clock.setTimer(delayMs, act, isSkippable);
     this.#stops.push(() => timer.cancel());
   }
 
@@ -452,7 +467,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   #onSessionLost(): void {
     const cause: unknown = this.session.internalSignal.reason;
     const reason = cause instanceof SessionLostError ? cause.reason : "session";
-    if (!isClose(reason) && !this.#isInternal) this.session.reportLost(this.#describe());
+    if (!isClose(reason) && !this.section.isInternal) this.session.reportLost(this.#describe());
     this.#lose(reason, cause);
     if (!isClose(reason) || this.isLossSeen || this.#givingUp !== null) return;
     this.context.singleton(LastChecks).add(this.#entry, () => {

@@ -60,7 +60,7 @@ export function watchOwnKeys(grant: Grant, onLost: (reason: LossReason) => void)
     let hasFailed = false;
     const watch = async (onCreated?: () => void): Promise<void> => {
       const startRevision = (steps++ === 0 ? revision : await read(key)) + 1;
-      const spec = { ...context.namespace.rangeOf({ key }), startRevision };
+      const spec = { ...context.namespace.rangeOf({ key }), startRevision, guardsHold: true };
       try {
         await untilEvent(signal, (_, fail) => [context.hub.open(spec, sinkOf(fail, onCreated))]);
       } catch (error) {
@@ -68,7 +68,7 @@ export function watchOwnKeys(grant: Grant, onLost: (reason: LossReason) => void)
         throw error;
       }
     };
-    void supervise(context, { signal, reporter, delay: FOREGROUND_DELAY }, async () => {
+    void supervise(context.upkeep, { signal, reporter, delay: FOREGROUND_DELAY }, async () => {
       await (hasFailed ? failures.retry(signal, watch) : watch());
       return 0; // Events were compacted away.
     });
@@ -84,7 +84,11 @@ class KeyWatchFailures {
 
   constructor(context: ClientContext) {
     this.#context = context;
-    this.#retries = new AdmissionQueue(context.runtime, FAILED_RETRIES_PER_SECOND_MAX, () => 0);
+    this.#retries = new AdmissionQueue(
+      context.upkeep.runtime,
+      FAILED_RETRIES_PER_SECOND_MAX,
+      () => 0,
+    );
   }
 
   /**
@@ -92,7 +96,7 @@ class KeyWatchFailures {
    * one returns it at once, so that all keys are watched soon after the member has room again.
    */
   async retry(signal: AbortSignal, watch: (onCreated: () => void) => Promise<void>): Promise<void> {
-    const { runtime, closed } = this.#context;
+    const { runtime, closed } = this.#context.upkeep;
     await this.#retries.wait(1, { signal, timeoutMs: Number.POSITIVE_INFINITY, isExtended: false });
     let hasCredit = true;
     const leave = (): void => {

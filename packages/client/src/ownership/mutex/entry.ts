@@ -79,6 +79,11 @@ export const STOLEN = "stolen";
  */
 export const CANDIDATE_SUFFIX = "c";
 
+const CANDIDATE_KEY = new RegExp(`/[0-9a-f]+-[0-9a-f]{16}${CANDIDATE_SUFFIX}$`);
+
+/** Whether an entry is a candidate of this SDK. Those of other clients look like their locks. */
+export const isCandidateKey = (key: string): boolean => CANDIDATE_KEY.test(key);
+
 /** Marks the keys of wide claims, which are rewritten when they are granted after a wait. */
 export const NOTIFYING_SUFFIX = "p";
 

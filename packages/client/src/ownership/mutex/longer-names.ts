@@ -1,7 +1,8 @@
 /**
  * The entries of `a/b` lie in the queue of `a` too, where they block later entries, as in Go's
- * `concurrency` package. A lock may wait for them. But nothing reports or removes them as entries
- * of `a`, and a call that they alone would keep from succeeding fails.
+ * `concurrency` package. A lock may wait for them, and so may a candidate unless they are candidates
+ * too. But nothing reports or removes them as entries of `a`, and a call that cannot wait fails if
+ * they alone would keep it from succeeding.
  */
 import { type ByteString, bytesOf } from "@conclave/base";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";

@@ -214,7 +214,9 @@ export class NamedCyclicBarrier implements CyclicBarrier {
       // Without it, `using` would throw at once, and the others would wait for this party for ever.
       [Symbol.dispose]: () => {
         end();
-        throw new TypeError("a phase waits for the other parties when it ends; write `await using`");
+        throw new TypeError(
+          "a phase waits for the other parties when it ends; write `await using`",
+        );
       },
     };
     return entered;

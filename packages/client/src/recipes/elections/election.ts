@@ -59,6 +59,8 @@ export class Election {
   /**
    * Whether this client leads now, by the local clock and without a request. It can change at any
    * moment, so use it for a status page or a metric, and do a leader's work in {@link lead}.
+   * It is false once the client begins to resign or to transfer its term, and true again only if
+   * the transfer is refused.
    * @example
    * ```ts
    * const election = client.election("status");
@@ -69,15 +71,15 @@ export class Election {
    * ```
    */
   get isLeader(): boolean {
-    return this.#context.singleton(OwnTerms).has(this.name);
+    return this.#context.singleton(OwnTerms).check(this.name);
   }
 
   /**
    * Waits to be elected.
    * @throws ConclaveError TIMEOUT or CANCELLED, after which the candidacy is withdrawn; SessionLostError if there is no
    *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use
-   *   {@link lead}; ConclaveError FAILED_PRECONDITION if only a longer name, such as `jobs/cleanup`
-   *   for `jobs`, is ahead
+   *   {@link lead}; ConclaveError FAILED_PRECONDITION if no candidate is ahead except that of a
+   *   longer name, such as `jobs/cleanup` for `jobs`
    */
   async campaign(options: CampaignOptions = {}): Promise<Term> {
     checkSurplus(arguments, 1);

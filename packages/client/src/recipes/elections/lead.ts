@@ -11,6 +11,7 @@ import { type Duration, durationMs } from "../../support/arguments/limits.ts";
 import { JointSignal } from "../../support/async/abort.ts";
 import { isKind } from "../../support/runtime/retry.ts";
 import { campaign } from "./campaign.ts";
+import { EarlyReturns } from "./early-returns.ts";
 import type { ElectionValue } from "./leader.ts";
 import { hasOtherLeader } from "./observe.ts";
 import { Preemption } from "./preemption.ts";
@@ -104,6 +105,7 @@ export async function lead(
     ...(signal ? [signal] : []),
   );
   const warnings = new ErrorReporter(`leading ${JSON.stringify(name)}`, "CONCLAVE_LEAD");
+  const earlyReturns = new EarlyReturns(name);
   const mayBeNested = context.lifecycle.hasHolds;
   let hasStarted = false;
   /** Consecutive terms whose body threw, and whose resignation reached the cluster. Count. */
@@ -141,6 +143,7 @@ export async function lead(
       const protection = { held: term, kind: "election", name, hasSuccessor } as const;
       const call = () =>
         term.section.lead(() => runProtected(context, protection, () => body(term)));
+      const startedMs = clock.nowMs();
       let end = await runCallback(clock, call, term.ending, graceMs);
       if (end.kind === "overran") {
         const { onOverrun = "wait" } = options;
@@ -151,6 +154,7 @@ export async function lead(
         end = await end.ended;
       }
       term.callbackResult = resultOf(end, term, stop.signal);
+      earlyReturns.onEnd(term.callbackResult === "returned", clock.nowMs() - startedMs);
       afterBody = "throw"; // if afterEnd throws
       afterBody = afterEnd(end, onError, warnings);
       if (afterBody === null || end.kind === "returned") return "again";

@@ -7,10 +7,9 @@ import { assertHadSpace } from "../../etcd/session/full-store.ts";
 import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { tokenOf } from "../../ownership/acquisition/token.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
-import { CANDIDATE_SUFFIX, type ReleaseResult } from "../../ownership/mutex/entry.ts";
+import { isCandidateKey, type ReleaseResult } from "../../ownership/mutex/entry.ts";
 import { isKeyOf } from "../../ownership/mutex/longer-names.ts";
 import type { Grant } from "../../ownership/mutex/mutex.ts";
-import { queuePrefix } from "../../ownership/mutex/order.ts";
 import { must } from "../../support/arguments/arguments.ts";
 import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
@@ -23,9 +22,6 @@ import { OwnTerms } from "./own-terms.ts";
 
 /** Candidates that can step back in one transaction. Each takes three of its 128 operations and conditions. */
 const STEP_BACK_MAX = 40;
-
-/** Matches the key after `<name>/`. Only this SDK's candidates can step back; lock requests cannot. */
-const CANDIDATE = new RegExp(`^[0-9a-f]+-[0-9a-f]{16}${CANDIDATE_SUFFIX}$`);
 
 /** The key that tells a candidate that its entry was deleted for a transfer, so that it queues again. */
 export const transferMark = (key: string): string => `conclave.transfer/${key}`;
@@ -117,8 +113,9 @@ function planOf(queue: readonly KeyValue[], { name, key }: Term, to: string) {
   if (named === undefined || !isKeyOf(name, to)) throw refusal(name, `${to} is not a candidate`);
   const at = (text: string) => queue.findIndex(({ keyText }) => keyText === text);
   const inBetween = queue.slice(at(key) + 1, at(to));
-  const { length } = queuePrefix(name);
-  const foreign = inBetween.find(({ keyText }) => !CANDIDATE.test(keyText.slice(length)));
+  // Only this SDK's candidates can step back; lock requests cannot.
+  const canStepBack = (text: string): boolean => isKeyOf(name, text) && isCandidateKey(text);
+  const foreign = inBetween.find(({ keyText }) => !canStepBack(keyText));
   if (foreign !== undefined) {
     throw refusal(
       name,
@@ -147,6 +144,8 @@ function refusal(name: string, why: string): ConclaveError {
 export class Term extends Hold {
   /** How the callback of `lead` has ended; null until then, and without one. @internal */
   callbackResult: TermResult | null = null;
+  /** Its transfers that are in progress, or may have taken effect. Count. */
+  #transfers = 0;
   readonly #leaseId: bigint;
   #value: Uint8Array;
 
@@ -163,6 +162,11 @@ export class Term extends Hold {
     this.#leaseId = grant.entry.leaseId;
     this.#value = electionBytes(value);
     terms.add(this);
+  }
+
+  /** Whether a successor may lead before this client learns of it. @internal */
+  get mayBeTransferred(): boolean {
+    return this.#transfers > 0;
   }
 
   /** The value that observers see: the one of the campaign, or the last one proclaimed. */
@@ -227,9 +231,11 @@ export class Term extends Hold {
     const onEffect = (): void => {
       mayHaveEffect = true;
     };
+    this.#transfers += 1;
     try {
       await this.giveUpBy(() => transferLead(this.context, this, key, options, onEffect));
     } catch (error) {
+      if (!mayHaveEffect) this.#transfers -= 1;
       throw mayHaveEffect ? inDoubt(error) : error;
     }
   }

@@ -25,11 +25,12 @@ export interface LockDelay {
 
 /** Grants the companion lease. Its TTL is the session's TTL, plus the delay, plus one renewal interval. */
 export async function openLockDelay(
-  { runtime: { clock, prng }, leases, transport }: ClientContext,
+  { upkeep, leases, transport }: ClientContext,
   session: Session,
   { names, delayMs }: ResolvedLockOptions,
   signal: AbortSignal,
 ): Promise<LockDelay> {
+  const { clock, prng } = upkeep.runtime;
   const leaseId = drawLeaseId(prng);
   const { ttlMs } = session;
   const intervalMs = ttlMs / RENEWALS_PER_TTL;

@@ -15,9 +15,9 @@ import {
   leaseTtlMs,
   limitsOf,
 } from "../../support/arguments/limits.ts";
-import { checkSurplus } from "../../support/arguments/surplus.ts";
+import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
-import { LockLostError, type Outcome } from "../../support/errors/errors.ts";
+import { ConclaveError, LockLostError, type Outcome } from "../../support/errors/errors.ts";
 import type { TimedLockChange } from "../../support/runtime/runtime.ts";
 import {
   awaitCleanup,
@@ -282,8 +282,17 @@ export class TimedLock {
    * or has outlasted the time that `resume` found; ConclaveError if the server cannot be reached.
    * Call it again, or let the lock expire
    */
-  async release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
-    checkSurplus(arguments, 1);
+  release(options: CallOptions = {}): Promise<"released" | "already-lost"> {
+    const released = rejectSurplus(arguments, 1) ?? this.#release(options);
+    // A listener cannot await it, and the lock ends by itself. A wrong argument is not hidden.
+    const result: typeof released = released.catch((error: unknown) => {
+      if (error instanceof ConclaveError) result.catch(() => {});
+      throw error;
+    });
+    return result;
+  }
+
+  async #release(options: CallOptions): Promise<"released" | "already-lost"> {
     using limit = this.#limit("releasing", options);
     const limits = { ...limitsOf(options), signal: limit.signal, hasPriority: true };
     const pairs = await this.#find(limits);

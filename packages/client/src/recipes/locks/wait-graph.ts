@@ -23,9 +23,25 @@ const HOLDERS_MAX = 4_096;
 const OPS_MAX = 64;
 assert(2 * OPS_MAX <= DEFAULT_TXN_OPS_MAX, "a request takes at most half of the limit");
 
-/** The keys of a queue's holders, and the waits of their tasks. */
-type Front = { readonly holders: ReadonlySet<string>; readonly waits: readonly string[] };
-const NO_FRONT: Front = { holders: new Set(), waits: [] };
+interface Holder {
+  /** Infinite unless it holds a part of a semaphore. */
+  readonly permits: number;
+  /** The waits of its task. */
+  readonly waits: readonly string[];
+}
+
+interface Front {
+  /** The holders of a queue, by their keys. */
+  readonly holders: ReadonlyMap<string, Holder>;
+  /** The waits of all of them. */
+  readonly waits: readonly string[];
+  /** The permits that holders can keep without blocking the first waiter. Count. */
+  readonly sparePermits: number;
+}
+
+const NO_FRONT: Front = { holders: new Map(), waits: [], sparePermits: 0 };
+
+type MayFollow = (age: number, key: string) => boolean;
 
 /**
  * A part of the wait-for graph, read at one revision. A wait is the key of a waiting entry
@@ -33,7 +49,8 @@ const NO_FRONT: Front = { holders: new Set(), waits: [] };
  * counts as younger than every entry.
  *
  * Every waiter in a queue waits for its holders, however many entries are between them. A search
- * therefore reads only the front of each queue, once for all its waiters.
+ * therefore reads only the front of each queue, once for all its waiters. A waiter for permits needs
+ * only some of the holders to finish, so a cycle through a semaphore is not always a deadlock.
  */
 export class WaitGraph {
   /** The depth of the search so far. Count. */
@@ -81,7 +98,9 @@ export class WaitGraph {
     // Entries that were created by one request have the same age.
     const isOlder = (age: number, key: string): boolean =>
       age < createRevision || (age === createRevision && key < keys[0]!);
-    const cycle = this.#search(keys, isOlder, ({ waits }) => waits.some((it) => keys.includes(it)));
+    const isLast = ({ waits }: Front): boolean => waits.some((it) => keys.includes(it));
+    const isCounted = (age: number, key: string) => isOlder(age, key) || keys.includes(key);
+    const cycle = this.#searchStuck(keys, isOlder, isLast, () => this.#stuckFronts(isCounted, []));
     if (cycle === null) return null;
     const ahead = (key: string) => ({ maxCreateRevision: this.#ages.get(key)! });
     const queues = await this.#readAll(cycle.map((key) => [queuePrefix(queueOf(key)), ahead(key)]));
@@ -98,13 +117,51 @@ export class WaitGraph {
    */
   chainTo(names: readonly string[], keys: readonly string[]): readonly string[] | null {
     const isLast = ({ holders }: Front) => keys.some((key) => holders.has(key));
-    return this.#search(names.map(queuePrefix), (age) => age > 0, isLast)?.map(queueOf) ?? null;
+    const exists = (age: number): boolean => age > 0;
+    const stuck = () => this.#stuckFronts(exists, keys);
+    return this.#searchStuck(names.map(queuePrefix), exists, isLast, stuck)?.map(queueOf) ?? null;
+  }
+
+  /** Like `#search`, but a chain through a semaphore counts only if its other holders cannot help. */
+  #searchStuck(
+    waits: readonly string[],
+    mayFollow: MayFollow,
+    isLast: (front: Front) => boolean,
+    findStuck: () => ReadonlySet<Front>,
+  ): readonly string[] | null {
+    const chain = this.#search(waits, mayFollow, isLast);
+    if (chain === null || chain.every((key) => this.#frontOf(key).sparePermits === 0)) return chain;
+    const stuck = findStuck();
+    const isStuck = (key: string): boolean => stuck.has(this.#frontOf(key));
+    const mayFollowStuck: MayFollow = (age, key) => mayFollow(age, key) && isStuck(key);
+    return this.#search(waits.filter(isStuck), mayFollowStuck, isLast);
+  }
+
+  /**
+   * The fronts whose first waiter is never granted, even if every holder finishes that can.
+   * @param isCounted whether a wait is known to block its holder
+   * @param blocked the keys of holders that never finish
+   */
+  #stuckFronts(isCounted: MayFollow, blocked: readonly string[]): ReadonlySet<Front> {
+    // The farthest first, so that one pass clears a whole chain.
+    const stuck = new Set([...this.#fronts.values()].reverse());
+    const isStuck = (wait: string): boolean =>
+      isCounted(this.#ages.get(wait) ?? Number.NaN, wait) && stuck.has(this.#frontOf(wait));
+    const keptPermits = ({ holders }: Front): number =>
+      [...holders]
+        .filter(([key, { waits }]) => blocked.includes(key) || waits.some(isStuck))
+        .reduce((sum, [, { permits }]) => sum + permits, 0);
+    for (let size = -1; size !== stuck.size;) {
+      size = stuck.size;
+      for (const front of stuck) if (keptPermits(front) <= front.sparePermits) stuck.delete(front);
+    }
+    return stuck;
   }
 
   /** The shortest chain of waits from one of `waits` to a front for which `isLast` is true. */
   #search(
     waits: readonly string[],
-    mayFollow: (age: number, key: string) => boolean,
+    mayFollow: MayFollow,
     isLast: (front: Front) => boolean,
   ): readonly string[] | null {
     // A breadth-first search: the loop also visits the waits that it adds to the map.
@@ -136,16 +193,24 @@ export class WaitGraph {
       const [longer] = await this.#readAll([frontRead(name, 8 * items.length)]);
       return await this.#setFront(name, longer!);
     }
-    const waits = holders.flatMap(({ key, kv }) => {
-      const { waitsWith, mayWaitFor } = entryFacts(kv) ?? {};
-      // An entry of `order/42` also blocks those of `order`, and may itself be waiting in its own
-      // queue.
-      const nested = queueOf(key) === name ? [] : [key];
-      const possible = this.#youngest === Infinity ? stringsIn(mayWaitFor).map(queuePrefix) : [];
-      const all = [...nested, ...stringsIn(waitsWith), ...possible];
-      return all.filter((wait) => queueOf(wait) !== "");
-    });
-    this.#fronts.set(name, { holders: new Set(holders.map(({ key }) => key)), waits });
+    const byKey = new Map(holders.map((entry) => [entry.key, this.#holderOf(name, entry)]));
+    const waits = [...byKey.values()].flatMap((holder) => holder.waits);
+    // A request that is still in its client's queue is taken to be like that of a holder.
+    const next = (entries.find(({ isWaiting }) => isWaiting) ?? holders[0])?.claim;
+    const sparePermits = next?.kind === "permits" ? next.of - next.permits : 0;
+    const hasSpare = holders.every(({ claim }) => claim.kind === "permits");
+    this.#fronts.set(name, { holders: byKey, waits, sparePermits: hasSpare ? sparePermits : 0 });
+  }
+
+  #holderOf(name: string, { key, kv, claim }: QueuedEntry): Holder {
+    const { waitsWith, mayWaitFor } = entryFacts(kv) ?? {};
+    // An entry of `order/42` also blocks those of `order`, and may itself be waiting in its own
+    // queue.
+    const nested = queueOf(key) === name ? [] : [key];
+    const possible = this.#youngest === Infinity ? stringsIn(mayWaitFor).map(queuePrefix) : [];
+    const all = [...nested, ...stringsIn(waitsWith), ...possible];
+    const permits = claim.kind === "permits" ? claim.permits : Number.POSITIVE_INFINITY;
+    return { permits, waits: all.filter((wait) => queueOf(wait) !== "") };
   }
 
   async #readAll(reads: readonly Read[]): Promise<readonly RangeResult[]> {

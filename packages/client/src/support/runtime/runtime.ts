@@ -3,6 +3,7 @@ import { type Clock, nextUint64, type Prng } from "@conclave/base";
 import type { AtTurnEnd, ChannelOptions, Dial } from "@conclave/rpc";
 import type { Claim } from "@conclave/wire";
 import type { Wording } from "../errors/wording.ts";
+import type { Upkeep } from "./upkeep.ts";
 
 /** The part of a hold that a simulation records. */
 export interface BegunHold {
@@ -70,6 +71,8 @@ export interface Runtime {
   readonly checkAfterStep?: (changed: Checkable) => void;
   /** For timers that must not keep the process alive. Default: `clock`. @internal */
   readonly backgroundClock?: Clock;
+  /** Absent unless it is the runtime of a real process. @internal */
+  readonly upkeep?: Upkeep;
   /**
    * Paces the requests of a burst. Default: `setImmediate`, which a simulation must replace,
    * because it advances without iterations of the real event loop. The testing kit also passes it
@@ -94,6 +97,12 @@ export interface Runtime {
    * stack trace. Their sizes would change the course of a simulation. @internal
    */
   readonly isSimulated?: boolean;
+}
+
+/** The runtime for work that goes on by itself, and must not keep a closed client's process alive. */
+export function forUpkeep(runtime: Runtime): Runtime {
+  const clock = runtime.upkeep?.clockOf(runtime.clock);
+  return clock === undefined ? runtime : { ...runtime, clock };
 }
 
 /** The process that a stored value names as its writer. */

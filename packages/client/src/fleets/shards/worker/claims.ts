@@ -101,7 +101,8 @@ export class Claims {
    */
   async run(): Promise<void> {
     const context = this.#context;
-    const { clock } = context.runtime;
+    const { upkeep } = context;
+    const { clock } = upkeep.runtime;
     const { term, record, session, reporter } = this.#worker;
     const lost = deferred<void>();
     const timers: Timer[] = [];
@@ -136,15 +137,12 @@ export class Claims {
     ];
     using active = new JointSignal(session.internalSignal, this.#over.signal);
     const supervision = { signal: active.signal, reporter, delay: FOREGROUND_DELAY };
-    void supervise(context, supervision, () => this.#watch(active.signal));
-    const stopClosing = onAbort(context.closed, () => this.#over.abort());
+    // A body that outlasts the client keeps its shard for as long as the session lasts.
+    void supervise(upkeep, supervision, () => this.#watch(active.signal));
+    const stopClosing = onAbort(upkeep.closed, () => this.#over.abort());
     const steps = { ...supervision, signal: this.#over.signal };
-    const working = supervise(context, steps, () => this.#step()).then(async () => {
-      if (context.closed.aborted) {
-        // A body that outlasts the client keeps its shard for as long as the session lasts.
-        await Promise.all([...this.#owned.values()].map((shard) => untilOver(shard)));
-        this.#onSessionLost();
-      }
+    const working = supervise(upkeep, steps, () => this.#step()).then(() => {
+      if (upkeep.closed.aborted) this.#onSessionLost();
       this.#over.abort();
       for (const stop of [...stops, stopClosing]) stop();
       for (const timer of timers) timer.cancel();
@@ -232,7 +230,7 @@ export class Claims {
   async #watch(signal: AbortSignal): Promise<NextStep> {
     const { hub, namespace } = this.#context;
     const range = namespace.rangeOf(this.#worker.keys.leased);
-    const spec = { ...range, startRevision: null, filters: [FilterType.NOPUT] };
+    const spec = { ...range, startRevision: null, filters: [FilterType.NOPUT], guardsHold: true };
     const onCreated = () => this.#onWatchCreated();
     const onEvents = (events: readonly WireEvent[]) => {
       for (const { kv } of events) this.#onDeleted(namespace.strip(kv!.key), kv!.modRevision);
@@ -458,8 +456,4 @@ export class Claims {
     }
     return 0;
   }
-}
-
-function untilOver(shard: Shard): Promise<void> {
-  return new Promise((resolve) => void onAbort(shard.ended, () => resolve()));
 }
