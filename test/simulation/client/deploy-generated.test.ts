@@ -56,7 +56,13 @@ function violationsOf(program: Program, { atEnd, atClose, closedMs }: Trace): st
     if (abortedMs < GRACE_MS) found.push("asks its holder early");
     if (Math.min(abortedMs, endedMs) > GRACE_MS + LATENCY_MS) found.push("asks its holder late");
   }
-  if (closedMs > GRACES_MAX[framework] * GRACE_MS + LATENCY_MS) found.push(`takes ${closedMs} ms`);
+  // A section of the second period may finish after it. `GRACE_MS` is less than the limit of that.
+  const young = atClose.filter(({ beganMs }) => beganMs >= GRACE_MS);
+  for (const { path } of young.filter((it) => isShort(it) && it.state === "running")) {
+    found.push(`exits inside ${path}`);
+  }
+  const periods = GRACES_MAX[framework] + (young.length > 0 ? 1 : 0);
+  if (closedMs > periods * GRACE_MS + LATENCY_MS) found.push(`takes ${closedMs} ms`);
   return found.map((what) => `${holder}, ${framework}: ${textOf(program.body)}: ${what}`);
 }
 

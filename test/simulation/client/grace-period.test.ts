@@ -623,10 +623,8 @@ describe.each([...Object.entries(HOLDERS), ...Object.entries(ENDLESS)])("a %s", 
     });
   });
 
-  test("that never ends is released with its lease", async () => {
-    const { releasedMs } = await close({}, 60_000);
-    expect(releasedMs).toBeGreaterThan(10_000);
-    expect(releasedMs).toBeLessThan(16_000);
+  test("that outlasts its lease's TTL is released when it ends", async () => {
+    expect(await close({}, 60_000)).toMatchObject({ releasedMs: about(60_000) });
   });
 
   test("is released at once with a grace of 0", async () => {

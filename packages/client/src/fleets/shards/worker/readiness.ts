@@ -157,7 +157,7 @@ export class Readiness implements Disposable {
 
   #nextTick(): Timer {
     const dueMs = this.#nowMs + TICK_MS;
-    return this.#context.runtime.clock.setTimer(TICK_MS, () => {
+    return this.#context.upkeep.runtime.clock.setTimer(TICK_MS, () => {
       if (this.#hasStalledSince(dueMs)) this.#origin = this.#originNow("stalled");
       this.#timer = this.#nextTick();
       this.#runner.forgetExpired();
