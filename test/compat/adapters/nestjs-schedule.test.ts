@@ -61,12 +61,12 @@ describeEachServer(
 
     test("a long method with @Lock causes a warning only when it exceeds the grace period", async () => {
       const warned = warnings();
-      const outlastedTtl = deferred<void>();
+      const [outlastedTtl, ended] = [deferred<void>(), deferred<void>()];
       class Imports {
         async run() {
           await sleep(5_500);
           outlastedTtl.resolve();
-          await new Promise(() => {});
+          await ended.promise;
         }
       }
       decorate(Imports, "run", Lock("import"));
@@ -77,9 +77,12 @@ describeEachServer(
         grace: 100,
       });
       const app = await start([root], [Imports]);
-      await Promise.race([app.get(Imports).run(), outlastedTtl.promise]);
+      const running = app.get(Imports).run();
+      await Promise.race([running, outlastedTtl.promise]);
       await app.close();
       expect(warned()).toEqual([expect.stringMatching(/period of 100 ms.*the lock "import"/)]);
+      ended.resolve();
+      await running; // It has kept its lock.
     }, 60_000);
 
     test("a decorator in a request-scoped provider fails the start", async () => {

@@ -1,6 +1,5 @@
-/** Depends on its keep-alive worker: `worker-trust-program.ts ENDPOINT USE TRUST CA_FILE`. */
+/** Depends on its standby thread: `worker-trust-program.ts ENDPOINT USE TRUST CA_FILE`. */
 import { readFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import tls from "node:tls";
 import { connect } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
@@ -18,6 +17,9 @@ if (trust === "withdrawn") setCas(tls.rootCertificates);
 
 const name = `job-${process.pid}`;
 const redlock = new Redlock([client]);
-if (use === "worker") await client.locks.request(name, ({ signal }) => sleep(6_000, 0, { signal }));
-else await redlock.using([name], 60_000, async () => blockThread(6_000));
+if (use === "worker") {
+  const term = await client.election(name).campaign();
+  blockThread(5_500);
+  term.assert();
+} else await redlock.using([name], 60_000, async () => blockThread(6_000));
 console.log("kept");

@@ -15,7 +15,7 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const missing = missingOf([openssl]);
 
-describe.skipIf(missing !== "")(`the keep-alive worker${missing}`, () => {
+describe.skipIf(missing !== "")(`the standby thread${missing}`, () => {
   let program: Awaited<ReturnType<typeof sourceProgram>>;
   let authority: CertificateAuthority;
   let server: RunningServer;
@@ -92,13 +92,11 @@ describe.skipIf(missing !== "")(`the keep-alive worker${missing}`, () => {
     expect(stdout, stderr).toBe("refused\nconnected\n");
   });
 
-  test("does not trust a CA that its process has withdrawn", async () => {
-    const { stdout, stderr } = await run("worker", "withdrawn");
-    expect([stdout, stderr]).toEqual(["", expect.stringMatching(/was lost: expired.*certificate/)]);
-  });
-
-  test("does not trust such a CA during a block", async () => {
-    const { stdout, stderr } = await run("blocked", "withdrawn");
-    expect([stdout, stderr]).toEqual(["", expect.stringMatching(/was lost: stalled/)]);
-  });
+  test.for(["worker", "blocked"])(
+    "does not trust a CA that its process has withdrawn: %s",
+    async (use) => {
+      const { stdout, stderr } = await run(use, "withdrawn");
+      expect([stdout, stderr]).toEqual(["", expect.stringMatching(/was lost: stalled/)]);
+    },
+  );
 });
