@@ -204,10 +204,11 @@ export class Client implements AsyncDisposable {
    * callers reject too, and a later call tries again. See {@link JobRun} and {@link OnceOptions}.
    *
    * @returns the stored result, which is the same for every caller. Without a `codec` it is stored
-   * as JSON, so that a `Date` comes back as a string
+   * as JSON, so that a `Date` comes back as a string. If it could not be stored, later callers get
+   * undefined
    * @throws the error thrown by `body` in this call; ConclaveError ABORTED if `body` threw in
-   *   another call,
-   * or its result cannot be stored, such as a `Map`; DeadlockError; TIMEOUT, CANCELLED
+   *   another call, or if this call ran or awaited it and its result cannot be stored, such as a
+   *   `Map`; DeadlockError; TIMEOUT, CANCELLED
    * @example
    * ```ts
    * const { rows } = await client.once("migrate/42", async (run) => {

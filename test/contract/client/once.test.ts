@@ -117,15 +117,17 @@ describeEachServer(
       expect(record?.modRevision).toBe((await client.kv.get("seeded"))?.modRevision);
     });
 
-    test("a result that cannot be stored is reported to every caller, and the function is not run again", async () => {
+    test("a result that cannot be stored is reported to its caller, and the function is not run again", async () => {
       const client = await clients.connect();
       let runs = 0;
       const large = async () => {
         runs += 1;
         return "x".repeat(600_000);
       };
-      await expect(client.once("large", large)).rejects.toThrow(/done, but its result has 600002/);
-      await expect(client.once("large", large)).rejects.toThrow(/at most 524288 are kept/);
+      await expect(client.once("large", large)).rejects.toThrow(
+        /done, but its result has 600002 bytes; at most 524288 are kept/,
+      );
+      expect(await client.once("large", large)).toBeUndefined();
       expect(runs).toBe(1);
     });
 

@@ -211,7 +211,7 @@ test("a job that waits to run alone goes to another worker if a handler closes i
       const [doomed, started] = [sim.client(), deferred<void>()];
       doomed.queue("mails").work(() => new Promise(() => started.resolve()));
       await started.promise;
-      await doomed.close({ grace: 0 });
+      sim.crash(doomed);
     }
     free.resolve();
     await sim.sleep("30s");

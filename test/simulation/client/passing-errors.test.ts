@@ -24,8 +24,9 @@ describe("a scheduled run that throws", () => {
     return [...attempts.values()][0];
   }
 
-  test("is retried until it succeeds, at most four times", async () => {
-    expect([await attemptsOf("1 * * * *", 2), await attemptsOf("1 * * * *", 99)]).toEqual([3, 5]);
+  test("is retried until it succeeds, at most ten times", async () => {
+    const always = await attemptsOf("1 * * * *", 99, { backoff: 100 });
+    expect([await attemptsOf("1 * * * *", 2), always]).toEqual([3, 11]);
   });
 
   test("is not retried once the next run is due, unless retries is set", async () => {

@@ -3,7 +3,7 @@
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Op } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
-import { refuseLazy } from "../../lifecycle/lazy-results.ts";
+import { refuseLazy, unfinishedWorkError } from "../../lifecycle/lazy-results.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
 import { endWithShutdown, failIfRefused } from "../../lifecycle/work-context.ts";
@@ -13,13 +13,14 @@ import { runHeld } from "../../recipes/locks/task-holds.ts";
 import { mustCount } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs, FOREVER } from "../../support/arguments/limits.ts";
 import { JointSignal, pause } from "../../support/async/abort.ts";
-import { ConclaveError, hasCode } from "../../support/errors/errors.ts";
+import { ConclaveError, hasCode, LockLostError } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { type ObservedJob, runObserved } from "../../support/observe/diagnostics.ts";
 import { Backoff, retry } from "../../support/runtime/retry.ts";
 import { originOf } from "../../support/runtime/runtime.ts";
 import { DUE, type RunRecord } from "./format.ts";
 import { jobRun, type ScheduledRun } from "./job-run.ts";
+import { isDueToOutage } from "./outage-errors.ts";
 import type { ResultCodec } from "./result-codec.ts";
 import type { StoredRun, WriteOptions } from "./stored-run.ts";
 
@@ -58,7 +59,7 @@ export async function waitBeforeRetry(
   { backoffMs }: Pick<JobRetries, "backoffMs">,
   signal: AbortSignal,
 ): Promise<void> {
-  const delayMs = retryDelayMaxMs(backoffMs, record?.failures ?? 1);
+  const delayMs = retryDelayMaxMs(backoffMs, record?.failures || 1);
   using stop = new JointSignal(signal);
   endWithShutdown(lifecycle, stop);
   await pause(clock, new Backoff(prng, delayMs, delayMs).nextDelayMs(), stop.signal);
@@ -88,8 +89,8 @@ export async function acquireRunLock(
 }
 
 export interface Attempt<Result> {
-  /** Whether the job starts again after it has failed this often. */
-  readonly mayRetry: (failures: number) => boolean;
+  /** Whether the job starts again after it has failed this often. `isRunning`: it has ignored its timeout. */
+  readonly mayRetry: (failures: number, isRunning: boolean) => boolean;
   readonly kind: ObservedJob["kind"];
   readonly name: string;
   readonly moment: Date;
@@ -156,6 +157,11 @@ export async function runAttempt<Result>(
     const record = { ...started, endedAt: now(), ...changes };
     return (await run.replace(record, { ...write, purpose: "finishing" })) ? end : SUPERSEDED;
   };
+  const handBack = async (error: unknown, keepMs?: number): Promise<AttemptOutcome> => {
+    const due = { ...started, state: "due", endedAt: now() } as const;
+    await run.replace(due, { signal, keepMs }).catch(() => {});
+    return { kind: "interrupted", error };
+  };
 
   const { clock } = context.runtime;
   const { timeoutMs = Number.POSITIVE_INFINITY } = attempt;
@@ -173,9 +179,12 @@ export async function runAttempt<Result>(
   };
   stop.startGuard();
   const current = jobRun({ ...facts, moment, lock }, takeSignal, committed);
+  let unfinished: TypeError | null = null;
   const call = () =>
     failIfRefused(async () => {
       const value = refuseLazy(await attempt.job(current), "job", name);
+      unfinished = unfinishedWorkError(value, "job", name);
+      if (unfinished !== null) throw unfinished;
       // It may have returned only because it was told to stop.
       const wasTold = (hasTakenSignal && stop.hasAborted) || lock.wasToldToStop;
       if (wasTold) throw stop.internalSignal.reason;
@@ -200,20 +209,26 @@ export async function runAttempt<Result>(
   if (end.kind !== "returned") {
     const isLate = timeout?.signal.aborted ?? false;
     const error: unknown = isLate || end.kind === "overran" ? timeout?.signal.reason : end.error;
-    // The record stays "running", so that the next process counts a crash.
-    if (!isLate && lock.loss() !== null) return { kind: "interrupted", error };
-    const wasStopped = !isLate && wasAskedToStop;
-    if (wasStopped && attempt.isRestartable) {
-      // A caller that has cancelled may never use the name again.
-      const keepMs = attempt.cancel?.aborted ? finalWrite.keepMs : undefined;
-      await run
-        .replace({ ...started, state: "due", endedAt: now() }, { signal, keepMs })
-        .catch(() => {});
+    const loss = isLate ? null : lock.loss();
+    if (loss !== null) {
+      const hasExpired = loss instanceof LockLostError && loss.reason === "expired";
+      const isOutage = hasExpired && context.connection.outage !== null;
+      if (isOutage && attempt.isRestartable) return await handBack(error);
+      // The record stays "running", so that the next process counts a crash.
       return { kind: "interrupted", error };
     }
+    const wasStopped = !isLate && wasAskedToStop;
+    if (wasStopped && attempt.isRestartable && unfinished === null) {
+      // A caller that has cancelled may never use the name again.
+      const keepMs = attempt.cancel?.aborted ? finalWrite.keepMs : undefined;
+      return await handBack(error, keepMs);
+    }
     const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-    const failure = { failures: started.failures + 1, error: text.slice(0, ERROR_TEXT_MAX) };
-    return await (wasStopped || !attempt.mayRetry(failure.failures)
+    const failures = started.failures + (isDueToOutage(context, error) ? 0 : 1);
+    const failure = { failures, error: text.slice(0, ERROR_TEXT_MAX) };
+    // A job without retries is not started again after an outage either.
+    const mayRetry = attempt.mayRetry(Math.max(1, failures), end.kind === "overran");
+    return await (wasStopped || unfinished !== null || !mayRetry
       ? finish({ ...failure, state: "failed" }, finalWrite, { kind: "failed", error })
       : finish({ ...failure, state: "due" }, { signal }, { kind: "retry", error }));
   }

@@ -61,7 +61,7 @@ export interface RunRecord {
   readonly state: RunState;
   /** Attempts started. */
   readonly attempt: number;
-  /** Attempts that threw or timed out. */
+  /** Attempts that threw or timed out, unless an outage was the cause. */
   readonly failures: number;
   /** Attempts whose process crashed or lost its lock. */
   readonly crashes: number;

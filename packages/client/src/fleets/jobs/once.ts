@@ -158,6 +158,8 @@ async function runOrWait<Result>(
     if (loss !== null && isLastCrash) throw loss;
   }
   const record = run.record!;
+  // Likewise for a result that could not be stored. The work is done, so later callers proceed.
+  if (record.error !== undefined && run.modRevision <= calledAt) return undefined as Result;
   if (record.state === "done") return codec.decode(name, record);
   const where = `attempt ${record.attempt}, by process ${record.pid} on ${record.host}`;
   const message = `${JSON.stringify(name)} failed in ${where}: ${record.error}`;

@@ -36,7 +36,7 @@ export class ResultCodec<Result> {
   /** @throws ConclaveError ABORTED if the result could not be stored, INVALID_VALUE if the codec rejects it */
   decode(name: string, { result, error }: RunRecord): Result {
     if (error !== undefined) {
-      const message = `${JSON.stringify(name)} is done, but ${error}`;
+      const message = `${JSON.stringify(name)} is done, but ${error}; later calls return undefined`;
       throw new ConclaveError("ABORTED", "unknown", message);
     }
     if (result === undefined) return undefined as Result;

@@ -19,6 +19,10 @@ import { requestRun, StoredRun } from "./stored-run.ts";
 
 /** As for the jobs of a queue. Count. */
 const RETRIES_DEFAULT = 4;
+/** A failed run leaves no dead letter, so further retries outlast the failover of a database. Count. */
+const EXTRA_RETRIES = 6;
+/** They start only within this time after the run's moment, so a long job gets none. ms */
+const EXTRA_RETRIES_WITHIN_MS = 300_000;
 /** Runs that fail with the same error are reported at most this often. ms */
 const REPEAT_AFTER_MS = 600_000;
 
@@ -163,7 +167,8 @@ export class Runner<Result> {
       ...schedule,
       job: (current: ScheduledRun) => running.run(() => schedule.job(current)),
       kind: "schedule",
-      mayRetry: (failures: number) => this.#mayRetry(run, moment, failures),
+      mayRetry: (failures: number, isRunning: boolean) =>
+        this.#mayRetry(run, moment, failures, isRunning),
       moment: new Date(moment),
       finalWrite,
     } as const;
@@ -177,13 +182,15 @@ export class Runner<Result> {
     return outcome.kind === "done" || outcome.kind === "failed";
   }
 
-  #mayRetry({ record }: StoredRun, moment: string, failures: number): boolean {
+  #mayRetry({ record }: StoredRun, moment: string, failures: number, isRunning: boolean): boolean {
     const { retries, backoffMs, isRestartable, times } = this.schedule;
     if (retries !== null) return failures <= retries;
-    if (!isRestartable || record?.isManual || failures > RETRIES_DEFAULT) return false;
+    if (!isRestartable || record?.isManual || isRunning) return false;
     const nowMs = this.#context.singleton(AgreedClock).nowMs();
+    const retryAtMs = nowMs + retryDelayMaxMs(backoffMs, failures);
     const nextMs = times.after(new Date(moment))?.getTime() ?? Number.POSITIVE_INFINITY;
-    return nowMs + retryDelayMaxMs(backoffMs, failures) < nextMs;
+    const isRecent = retryAtMs < Date.parse(moment) + EXTRA_RETRIES_WITHIN_MS;
+    return retryAtMs < nextMs && failures <= RETRIES_DEFAULT + (isRecent ? EXTRA_RETRIES : 0);
   }
 
   /** The write that finishes a run also removes it from the unfinished ones. */

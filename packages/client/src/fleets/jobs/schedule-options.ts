@@ -53,8 +53,9 @@ export interface ScheduleOptions<Result = unknown> {
    */
   readonly overlap?: boolean | undefined;
   /**
-   * Attempts after the first, if the job throws or times out. Default: up to 4, as long as the next
-   * run is not due; none for a manual run, or with `crashed: "leave"`.
+   * Attempts after the first, if the job throws or times out. Default: 4, and up to 6 more while
+   * the run is less than five minutes old, as long as the next run is not due. None for a manual
+   * run, for an attempt that still runs after its `timeout`, or with `crashed: "leave"`.
    */
   readonly retries?: number | undefined;
   /**

@@ -32,7 +32,7 @@ export interface Placement {
   readonly job: StoredJob;
   /** Null: the job is delayed. */
   readonly lane: number | null;
-  /** The job is placed only if this id is free, or belongs to a dead letter. */
+  /** The job is placed only if this id is free, or belongs to a dead letter that it may replace. */
   readonly newId?: string | undefined;
   /** The revision at which {@link newId} was given to a dead letter. Default: it is not in use. */
   readonly deadSince?: number | undefined;
@@ -183,12 +183,22 @@ export class AddBatcher {
     const nextExists = (): boolean => (reads[at++] as RangeResult).count > 0;
     return batch.flatMap(({ item, settled }): Batch => {
       const id = item.newId === undefined ? null : (reads[at++] as KeyValue | null);
-      const isTaken = id !== null && !id.text.startsWith("dead/");
+      const isTaken = id !== null && !this.#mayTakeId(item, id.text);
       const isGone = item.from !== undefined && !nextExists();
       if (!isTaken && !isGone) return [{ item: { ...item, deadSince: id?.modRevision }, settled }];
       settled.resolve(false);
       return [];
     });
+  }
+
+  /**
+   * A new job takes the id of any dead letter. A letter takes only its own: otherwise an older job
+   * would run instead of the latest one, and reserve the id.
+   * @param location the path of the job that has the id
+   */
+  #mayTakeId({ from }: Placement, location: string): boolean {
+    if (from?.counted === "dead") return location === this.#keys.pathOf(from.key);
+    return location.startsWith("dead/");
   }
 
   #keyOf({ job: { uid, header }, lane }: Placement): string {

@@ -29,9 +29,23 @@ const LANES_FRESH_MS = 50;
 /** The record of the jobs that a worker claimed in one transaction. */
 export interface Claim {
   readonly key: string;
+  /** The value of that key. */
+  readonly text: string;
   /** Jobs whose attempt has not ended. */
   left: number;
 }
+
+/**
+ * Writes a claim again without a change, because its worker is shutting down. If the process then
+ * exits during a job, the sweeper does not take that for a crash. Never rejects.
+ */
+export async function rewriteClaim(context: ClientContext, { key, text }: Claim): Promise<void> {
+  const txn = context.txn().if(compare({ key }).exists()).then(op.put(key, text));
+  await txn.commitAs("idempotent", {}).catch(() => {});
+}
+
+/** Whether {@link rewriteClaim} has written this claim. */
+export const wasRewritten = (claim: KeyValue): boolean => claim.version > 1;
 
 export interface ClaimedJob {
   readonly job: StoredJob;
@@ -174,6 +188,7 @@ export class JobClaimer {
     this.#claims += 1;
     const key = this.#keys.of(`run/${registration.name}/${this.#claims}`);
     const paths = entries.map((entry) => this.#keys.pathOf(entry.key).slice("job/".length));
+    const text = JSON.stringify(paths);
     const reads = entries.map((entry) => op.get(entry.key));
     const txn = {
       conditions: [
@@ -181,7 +196,7 @@ export class JobClaimer {
         compare({ key: this.#keys.of("paused") }).absent(),
         registration.guard,
       ],
-      writes: [op.put(headKey, encodeHead(head)), op.put(key, JSON.stringify(paths)), ...reads],
+      writes: [op.put(headKey, encodeHead(head)), op.put(key, text), ...reads],
       otherwise: [op.get(registration.key)],
       change: { waiting: -entries.length, running: entries.length },
     };
@@ -199,7 +214,7 @@ export class JobClaimer {
     const reread = () => patience.run(signal, (limits) => this.#context.readAll(limits, ...reads));
     const read = results?.slice(2) ?? (await registration.persist(reread)).results;
     const pairs = read.filter((pair): pair is KeyValue => pair !== null);
-    const claim: Claim = { key, left: pairs.length };
+    const claim: Claim = { key, text, left: pairs.length };
     const isIsolated = lane.lane === ISOLATED_LANE;
     const jobs = pairs.map((pair): ClaimedJob => {
       const { keyText: key, createRevision } = pair;

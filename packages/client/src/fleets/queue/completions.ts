@@ -14,7 +14,7 @@ import type { WorkerRegistration } from "./registration.ts";
 /** Characters of an error that are stored with a job. */
 const ERROR_CHARS_MAX = 2_000;
 /** Replaces an error that does not fit within the user's storage limit or the quota. */
-const ERROR_OMITTED = "omitted: no space";
+export const ERROR_OMITTED = "omitted: no space";
 
 /** What happens to a job after an attempt. */
 export type AttemptResult =

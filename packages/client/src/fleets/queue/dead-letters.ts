@@ -85,7 +85,7 @@ export class DeadLetters<T> {
 
   /**
    * Queues jobs again with all their retries. Accepts letters from {@link list}, or the ids of their jobs.
-   * A letter whose id is reserved for a later job stays.
+   * A letter stays if its id belongs to a later job, or to that job's letter.
    * @returns how many were queued @throws TypeError; ConclaveError
    */
   async retry(letters: Iterable<DeadLetterName>): Promise<number> {

@@ -83,13 +83,13 @@ export interface Header {
   readonly due?: number;
   /** Attempts so far. Default 0. */
   readonly attempt?: number;
-  /** Attempts that do not count against `retries`, because their worker was closed or died. Default 0. */
+  /** Attempts that do not count against `retries`, because a shutdown, an outage or the death of their worker ended them. Default 0. */
   readonly spared?: number;
   /** Why the last attempt failed. */
   readonly error?: string;
   /** A worker returned the job, so it goes before jobs that never ran. */
   readonly first?: true;
-  /** Its workers died more than once, so it runs in isolation to show whether it is the cause. */
+  /** Its workers died in consecutive attempts, so it runs in isolation to show whether it is the cause. */
   readonly alone?: true;
   /** The job was removed from its lane. The worker that claims this placeholder discards it. */
   readonly removed?: true;

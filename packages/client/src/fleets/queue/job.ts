@@ -94,7 +94,8 @@ export class Job<T> {
   /**
    * Asks the handler to stop. Aborts with {@link lost}, at a {@link Client.close} without a
    * `grace`, and at the end of the first period of a shutdown. If a handler that has read this
-   * property ends after that, the job is not done, and goes to another worker at once.
+   * property ends after that, the job is not done, and goes to another worker at once. With
+   * `retries: 0`, a handler that returns then makes it a dead letter.
    */
   get signal(): AbortSignal {
     this.#signal ??= this.#lostOr(this.#owner.shutdown);

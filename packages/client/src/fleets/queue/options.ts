@@ -15,11 +15,15 @@ export interface WorkOptions {
   /** The maximum number of jobs that this worker runs concurrently. Default 1. */
   readonly concurrency?: number | undefined;
   /**
-   * Attempts after the first, before a job becomes a dead letter. An attempt whose worker died counts only if the job ran in
-   * isolation. With 0, a job is not started again after its worker died. Default 4.
+   * Attempts after the first, before a job becomes a dead letter. An attempt that a shutdown or an outage ended does not count,
+   * and one whose worker died counts only if the job ran in isolation. With 0, a job starts again only if its handler threw in a
+   * shutdown. Default 4.
    */
   readonly retries?: number | undefined;
-  /** The delay before the first retry, which doubles with each retry up to an hour; or a function that returns each delay. Default `"1s"`. */
+  /**
+   * The delay before the first retry, which doubles with each retry up to an hour; or a function that returns each delay. Its
+   * `attempt` counts only the attempts that count against `retries`. Default `"1s"`.
+   */
   readonly backoff?: Duration | ((attempt: number, error: unknown) => Duration) | undefined;
   /**
    * How long a handler may run. After that, `job.signal` and `job.lost` abort, the attempt fails with TIMEOUT, and the worker takes

@@ -7,6 +7,7 @@ import { Patience } from "../../etcd/transport/patience.ts";
 import { Locks } from "../../recipes/locks/locks.ts";
 import { JointSignal, pause } from "../../support/async/abort.ts";
 import { SessionLostError } from "../../support/errors/errors.ts";
+import { wasRewritten } from "./claimer.ts";
 import { type AttemptResult, Completions } from "./completions.ts";
 import { expireIds } from "./finished-ids.ts";
 import { claimedKeys, decodeJob, type Header, laneOf, padded, parentOf, uidOf } from "./format.ts";
@@ -28,12 +29,18 @@ const COUNTER_IDLE_MS = 600_000;
 const COUNTERS_TOLERATED = 8;
 
 /**
+ * Decides what happens to a job whose worker has disappeared during the attempt.
+ * @param cause `crash` unless the worker was shutting down, or an outage may have ended its session
+ */
+type ResultOfOrphan = (header: Header, cause: "crash" | "shutdown" | "outage") => AttemptResult;
+
+/**
  * The work that one worker does for the whole queue: it moves due and transactional jobs into their lanes, reassigns the jobs of
  * dead workers, and deletes keys that are no longer needed. A lock picks the sweeper, but two at once would do no harm.
  */
 export class Sweeper {
   readonly #queue: QueueParts;
-  readonly #resultOfCrash: (header: Header) => AttemptResult;
+  readonly #resultOfOrphan: ResultOfOrphan;
   readonly #patience: Readonly<Record<"sweep" | "reassign" | "cleanUp", Patience>>;
   /** Jobs that were due by this time have been moved, unless they were added later. */
   #movedUntilMs = 0;
@@ -41,25 +48,33 @@ export class Sweeper {
   #spanMs = Number.POSITIVE_INFINITY;
   #fullSweepAtMs = Number.NEGATIVE_INFINITY;
   #cleanupAtMs = Number.NEGATIVE_INFINITY;
+  /** The revision at the end of the last outage that cost this client its session. 0 if there was none; infinite while it lasts. */
+  #outageEndRevision = 0;
 
-  /** @param resultOfCrash decides what happens to a job whose worker died during the attempt */
-  constructor(queue: QueueParts, resultOfCrash: (header: Header) => AttemptResult) {
+  constructor(queue: QueueParts, resultOfOrphan: ResultOfOrphan) {
     this.#queue = queue;
-    this.#resultOfCrash = resultOfCrash;
+    this.#resultOfOrphan = resultOfOrphan;
     const patience = () => new Patience(queue.context.transport);
     this.#patience = { sweep: patience(), reassign: patience(), cleanUp: patience() };
   }
 
   /** Waits for the lock, and sweeps. @throws ConclaveError, at the latest when `stop` aborts or the lock is lost */
   async run(stop: AbortSignal): Promise<never> {
-    const session = this.#queue.context.sessions.unprotected();
+    const { sessions, transport } = this.#queue.context;
+    const session = sessions.unprotected();
     try {
+      if (this.#outageEndRevision === Number.POSITIVE_INFINITY) {
+        await session.openInternal(stop);
+        this.#outageEndRevision = transport.server.lastRevision;
+      }
       return await this.#sweepUnderLock(session, stop);
     } catch (error) {
-      // If all workers block in one job after another, none has the lock for a whole sweep.
       const loss: unknown = session.internalSignal.reason;
-      const wasBlocked = loss instanceof SessionLostError && loss.reason === "stalled";
-      if (wasBlocked && !stop.aborted) await this.#sweep(new Completions(this.#queue, stop), stop);
+      const reason = loss instanceof SessionLostError ? loss.reason : null;
+      if (reason === "expired") this.#outageEndRevision = Number.POSITIVE_INFINITY;
+      // If all workers block in one job after another, none has the lock for a whole sweep.
+      if (reason === "stalled" && !stop.aborted)
+        await this.#sweep(new Completions(this.#queue, stop), stop);
       throw error;
     }
   }
@@ -154,12 +169,17 @@ export class Sweeper {
       if (pair === null || pair.createRevision > claim.createRevision) return;
       const { keyText: key, createRevision } = pair;
       const job = decodeJob(pair);
-      const result = this.#resultOfCrash(job.header);
+      const result = this.#resultOfOrphan(job.header, this.#causeOf(claim));
       const unknown = { claim: null, mayBeDone: true, mayHaveProgress: true };
       await completions.complete({ job, key, createRevision, result, ...unknown });
     });
     await Promise.all(completing);
     await context.kv.delete(claimKey, { signal });
+  }
+
+  #causeOf(claim: KeyValue): Parameters<ResultOfOrphan>[1] {
+    if (wasRewritten(claim)) return "shutdown";
+    return claim.createRevision <= this.#outageEndRevision ? "outage" : "crash";
   }
 
   /**

@@ -1,7 +1,7 @@
 import { format } from "node:util";
 import { deferred } from "@conclave/base";
 import { FailureLog } from "../../lifecycle/failure-log.ts";
-import { refuseLazy } from "../../lifecycle/lazy-results.ts";
+import { refuseLazy, unfinishedWorkError } from "../../lifecycle/lazy-results.ts";
 import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
 import { type RunningJob, RunningJobs } from "../../lifecycle/running-jobs.ts";
 import type { Section } from "../../lifecycle/section.ts";
@@ -12,8 +12,9 @@ import { ConclaveError } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { runObserved } from "../../support/observe/diagnostics.ts";
 import { BACKGROUND_DELAY } from "../../support/runtime/retry.ts";
-import { type ClaimedJob, JobClaimer } from "./claimer.ts";
-import { type AttemptResult, type Completion, Completions } from "./completions.ts";
+import { isDueToOutage } from "../jobs/outage-errors.ts";
+import { type Claim, type ClaimedJob, JobClaimer, rewriteClaim } from "./claimer.ts";
+import { type AttemptResult, type Completion, Completions, ERROR_OMITTED } from "./completions.ts";
 import type { Header } from "./format.ts";
 import { IsolationGate } from "./isolation-gate.ts";
 import { Job, type JobOwner } from "./job.ts";
@@ -44,6 +45,24 @@ type Attempted = Pick<Completion, "result" | "mayBeDone" | "mayHaveProgress">;
 
 const NOTHING_WRITTEN = { mayBeDone: false, mayHaveProgress: false };
 
+/** Stored with the job, where it also shows that the previous attempt crashed. Earlier SDKs store the same text. */
+const CRASH_ERROR = "its worker died, was blocked for too long, or could not be reached";
+const ORPHAN_ERRORS = {
+  crash: CRASH_ERROR,
+  shutdown: "its worker was shut down before it had ended",
+  outage: "its worker lost its session in an outage",
+} as const;
+
+/** Returns a job to the front of the queue, after an attempt that ended through no fault of its own. */
+function interrupted(error: string): AttemptResult {
+  return { kind: "retry", error, delayMs: 0, flags: { first: true }, isSpared: true };
+}
+
+/** A full store keeps no errors, and a job that kills its workers must still be found. */
+function hasJustCrashed({ first, error }: Header): boolean {
+  return first === true && (error === CRASH_ERROR || error === ERROR_OMITTED);
+}
+
 /** Returns a job that has not started to the front of the queue. */
 function handedBack({ isIsolated }: ClaimedJob): Attempted {
   const error = "its worker was closed before it started";
@@ -65,7 +84,7 @@ export class WorkerLoop<T> {
   readonly #section: Section;
   readonly #ended: Promise<void>;
   /** Jobs whose result is not recorded yet. */
-  readonly #jobs = new Set<Promise<void>>();
+  readonly #jobs = new Map<Promise<void>, Claim>();
   readonly #attempts: RunningJobs;
   readonly #failures = new FailureLog();
   /** Jobs whose handler has not ended. */
@@ -84,7 +103,7 @@ export class WorkerLoop<T> {
       isEndless: false,
       callbacks: () => this.#attempts.all,
       describe: () => `a worker of the queue "${this.#queue.keys.name}"`,
-      askToStop: (reason) => this.#shutdown.abort(reason),
+      askToStop: (reason) => this.#askToStop(reason),
     });
     this.#ended = this.#run();
   }
@@ -94,15 +113,23 @@ export class WorkerLoop<T> {
     return this.#attempts.untilClosed(this.#ended);
   }
 
+  #askToStop(reason: unknown): void {
+    if (this.#shutdown.signal.aborted) return;
+    for (const claim of new Set(this.#jobs.values())) void rewriteClaim(this.#queue.context, claim);
+    this.#shutdown.abort(reason);
+  }
+
   async #run(): Promise<void> {
     const { lifecycle, closed } = this.#queue.context;
     using stop = new JointSignal(this.#closing.signal, lifecycle.stages.signalOf("grace"), closed);
-    const sweeper = new Sweeper(this.#queue, (header) => this.#resultOfCrash(header));
+    const sweeper = new Sweeper(this.#queue, (header, cause) =>
+      this.#resultOfOrphan(header, cause),
+    );
     await Promise.all([
       this.#supervise(stop.signal, () => this.#registerAndWork(stop.signal)),
       this.#supervise(stop.signal, () => sweeper.run(stop.signal)),
     ]);
-    await Promise.all(this.#jobs);
+    await Promise.all(this.#jobs.keys());
     this.#section.end();
   }
 
@@ -126,7 +153,7 @@ export class WorkerLoop<T> {
     };
     using active = new JointSignal(stop, registration.lost);
     await this.#supervise(active.signal, () => this.#work(registered, active.signal));
-    if (!registration.lost.aborted) await Promise.all(this.#jobs);
+    if (!registration.lost.aborted) await Promise.all(this.#jobs.keys());
     return "again";
   }
 
@@ -161,7 +188,7 @@ export class WorkerLoop<T> {
 
   #start(claimed: ClaimedJob, registered: Registered): void {
     const job = this.#process(claimed, registered).finally(() => this.#jobs.delete(job));
-    this.#jobs.add(job);
+    this.#jobs.set(job, claimed.claim);
     this.#gate.add(job);
   }
 
@@ -193,12 +220,22 @@ export class WorkerLoop<T> {
     const signal = timeout?.signal ?? null;
     let job: Job<T> | null = null;
     let result: AttemptResult = { kind: "done" };
+    /** Whether the handler has returned, and must not start again even if the job is not done. */
+    let isFinal = false;
     try {
       const value = this.#queue.codec.decode({ keyText: claimed.key, value: payload });
       const current = new Job(owner, claimed, value, signal);
       job = current;
+      const { name } = owner.queue.keys;
+      const run = async (): Promise<unknown> => {
+        const returned = await attempt.run(() => this.#handler(current));
+        const unfinished = unfinishedWorkError(returned, "queue", name);
+        isFinal = unfinished !== null || this.#options.retries === 0;
+        if (unfinished !== null) throw unfinished;
+        return returned;
+      };
       const handle = async (): Promise<unknown> => {
-        const call = () => failIfRefused(() => attempt.run(() => this.#handler(current)));
+        const call = () => failIfRefused(run);
         const { lifecycle } = this.#queue.context;
         const work = () => runAsSection(lifecycle.openCallback(null, this.#section), call);
         const end = await runCallback(clock, work, signal, 0);
@@ -208,13 +245,15 @@ export class WorkerLoop<T> {
         current.throwIfToldToStop();
         return end.kind === "returned" ? end.value : undefined;
       };
-      const { name } = owner.queue.keys;
       const { traceparent } = header;
       const facts = { kind: "queue", name, attempt: job.attempt, traceparent } as const;
       refuseLazy(await runObserved(facts, handle), "queue", name);
     } catch (error) {
       // A value that cannot be decoded now will not be decoded in a retry either.
-      result = this.#resultOfError(error, header, job?.isAbortError(error) ?? true, owner);
+      const isAborted = job?.isAbortError(error) ?? true;
+      result = isAborted
+        ? { kind: "dead", error: this.#textOf(error) }
+        : this.#resultOfError(error, header, isFinal, owner);
     }
     timeout?.cancel();
     return { result, ...(job?.close() ?? NOTHING_WRITTEN) };
@@ -228,10 +267,10 @@ export class WorkerLoop<T> {
   ): AttemptResult {
     const error = this.#textOf(thrown);
     const isShuttingDown = this.#section.stages.hasReached("grace");
-    if (!isFinal && (isShuttingDown || owner.registration.lost.aborted)) {
-      return { kind: "retry", error, delayMs: 0, flags: { first: true }, isSpared: true };
-    }
-    if (!isFinal) this.#warnOfFailure(thrown);
+    const isOutage = this.#options.retries > 0 && isDueToOutage(this.#queue.context, thrown);
+    if (!isFinal && (isShuttingDown || isOutage || owner.registration.lost.aborted))
+      return interrupted(error);
+    this.#warnOfFailure(thrown);
     if (isFinal || this.#isLastAttempt(header)) return { kind: "dead", error };
     return { kind: "retry", error, delayMs: this.#backoffMs(header, thrown) };
   }
@@ -250,17 +289,18 @@ export class WorkerLoop<T> {
     return thrown.stack ?? thrown.message;
   }
 
-  #resultOfCrash(header: Header): AttemptResult {
-    const error = "its worker died, was blocked for too long, or could not be reached";
-    // Any job of that worker may be the cause, unless this one ran alone. But `retries: 0` forbids a second start.
-    const isSpared = header.alone !== true && this.#options.retries > 0;
+  #resultOfOrphan(header: Header, cause: keyof typeof ORPHAN_ERRORS): AttemptResult {
+    const error = ORPHAN_ERRORS[cause];
+    // The handler may have done its work, and `retries: 0` forbids a second start.
+    if (this.#options.retries === 0) return { kind: "dead", error };
+    if (cause !== "crash" || !(header.alone || hasJustCrashed(header))) return interrupted(error);
+    // Any job of that worker may be the cause, unless this one ran alone.
+    const isSpared = header.alone !== true;
     if (!isSpared && this.#isLastAttempt(header)) return { kind: "dead", error };
-    const retry = { kind: "retry", error, isSpared } as const;
-    if ((header.attempt ?? 0) === 0) return { ...retry, delayMs: 0, flags: { first: true } };
     // The jitter separates the suspects, which other clients in the same process might otherwise start together.
     const jitter = 1 + this.#queue.context.runtime.prng.nextUint32() / 2 ** 32;
     const delayMs = this.#backoffMs(header, new Error(error)) * jitter;
-    return { ...retry, delayMs, flags: { first: true, alone: true } };
+    return { kind: "retry", error, isSpared, delayMs, flags: { first: true, alone: true } };
   }
 
   #isLastAttempt({ attempt = 0, spared = 0 }: Header): boolean {
@@ -268,9 +308,9 @@ export class WorkerLoop<T> {
   }
 
   /** A `backoff` function that throws must not keep the result from being recorded. */
-  #backoffMs({ attempt = 0 }: Header, error: unknown): number {
+  #backoffMs({ attempt = 0, spared = 0 }: Header, error: unknown): number {
     try {
-      return this.#options.backoffMs(attempt + 1, error);
+      return this.#options.backoffMs(attempt - spared + 1, error);
     } catch (failure) {
       this.#reporter.report(failure);
       return BACKGROUND_DELAY.maxMs;
