@@ -4,7 +4,7 @@
 
 import { getEventListeners, once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { seededPrng, VirtualClock } from "@conclave/base";
@@ -21,19 +21,24 @@ async function instance(weight: number) {
   const addr = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const endpoint: Endpoint = { key: addr, addr, weight, zone: null, status: "up", meta: null };
   const requested = once(server, "request").then(([, response]) => response as ServerResponse);
-  return { endpoint, requested };
+  return { endpoint, requested, server };
+}
+
+function balancerOf(clock: VirtualClock, endpoints: readonly Endpoint[]): Balancer {
+  const balancer = new Balancer(
+    { clock, prng: seededPrng(1) },
+    { balance: "p2c", zone: null, zoneMin: 1 },
+  );
+  balancer.apply({ puts: new Map(endpoints.map((each) => [each.key, each])), deletes: new Set() });
+  return balancer;
 }
 
 /** Sends a request, and waits until the first of two instances has it. */
 async function pendingFetch(options: FetchOptions, onResponse = () => {}) {
   const clock = new VirtualClock();
   const [first, second] = await Promise.all([instance(1), instance(0)]);
-  const balancer = new Balancer(
-    { clock, prng: seededPrng(1) },
-    { balance: "p2c", zone: null, zoneMin: 1 },
-  );
   const endpoints = [first.endpoint, second.endpoint];
-  balancer.apply({ puts: new Map(endpoints.map((each) => [each.key, each])), deletes: new Set() });
+  const balancer = balancerOf(clock, endpoints);
   const result = fetchFrom("web", balancer, clock, "/", options).then(
     (response) => {
       onResponse();
@@ -116,9 +121,46 @@ test("a finished request leaves no listener on the caller's signal", async () =>
   const { result, first } = await pendingFetch({ signal });
   first.end("all");
   expect(await result).toBe("all");
-  const listeners = () => {
-    collectGarbage();
-    return getEventListeners(signal, "abort");
-  };
-  await expect.poll(listeners, { timeout: 30_000, interval: 100 }).toEqual([]);
+  // A lock takes a listener as proof that its loss was noticed.
+  expect(getEventListeners(signal, "abort")).toEqual([]);
 });
+
+/** An instance with an idle connection. It then resets that one, or also new ones. */
+async function resetting(which: "reused" | "all") {
+  const { endpoint, server } = await instance(1);
+  let idle: Socket | undefined;
+  let resets = 0;
+  server.on("request", ({ socket }, response) => {
+    if (idle === undefined) {
+      idle = socket;
+      response.end();
+    } else if (which === "all" || socket === idle) {
+      resets += 1;
+      socket.resetAndDestroy();
+    } else response.end("ok");
+  });
+  const clock = new VirtualClock();
+  const balancer = balancerOf(clock, [endpoint]);
+  const send = async (method = "GET") =>
+    (await fetchFrom("web", balancer, clock, "/", { method })).text();
+  await send();
+  await new Promise(setImmediate); // The connection returns to the pool.
+  return { send, resets: () => resets, isEjected: () => balancer.isEjected(endpoint) };
+}
+
+test("a GET is repeated until it has a new connection, and ejects no instance", async () => {
+  const { send, resets, isEjected } = await resetting("reused");
+  expect([await send(), resets(), isEjected()]).toEqual(["ok", 1, false]);
+});
+
+test.each([
+  { method: "GET", count: 2 },
+  { method: "POST", count: 1 },
+])(
+  "a $method that is always reset fails after $count of those resets",
+  async ({ method, count }) => {
+    const { send, resets } = await resetting("all");
+    await expect(send(method)).rejects.toMatchObject({ code: "UNAVAILABLE" });
+    expect(resets()).toBe(count);
+  },
+);

@@ -5,7 +5,6 @@ import { type Duration, timeoutMsOf } from "../../support/arguments/limits.ts";
 import { OperationLimit, orAborted } from "../../support/async/abort.ts";
 import { ConclaveError, messageOf } from "../../support/errors/errors.ts";
 import type { Balancer } from "./balancer.ts";
-import { endBodyWith } from "./body-signal.ts";
 import { type Endpoint, noEndpointError, type Where } from "./endpoint.ts";
 import { checkedKey, type PickOptions } from "./options.ts";
 import { throwIfRefused, Upload } from "./request-errors.ts";
@@ -114,7 +113,10 @@ class Attempts implements Disposable {
     if (endpoint === null) return false;
     this.#tried.add(endpoint.key);
     const cancel = new AbortController();
-    const init = { ...this.#init, signal: cancel.signal };
+    // The caller's signal also ends the body of the response; the timeout does not.
+    const own = this.#init.signal;
+    const signal = own ? AbortSignal.any([own, cancel.signal]) : cancel.signal;
+    const init = { ...this.#init, signal };
     const url = urlOf(endpoint, this.#path);
     const result = sendOnce(url, init, this.isSafe).finally(this.#balancer.begin(endpoint));
     this.#pending.push({ endpoint, cancel, result });
@@ -141,7 +143,7 @@ class Attempts implements Disposable {
         this.#balancer.onSuccess(endpoint);
         for (const overtaken of this.#pending.slice(0, at))
           this.#balancer.onFailure(overtaken.endpoint);
-        return this.#handOver(ended.attempt, ended.response);
+        return ended.response;
       }
       this.#balancer.onFailure(endpoint);
       const isHarmless = this.isSafe || ("error" in ended && !ended.mayHaveArrived);
@@ -149,7 +151,7 @@ class Attempts implements Disposable {
         ended.attempt.cancel.abort();
         continue;
       }
-      if ("response" in ended) return this.#handOver(ended.attempt, ended.response);
+      if ("response" in ended) return ended.response;
       const { cause = ended.error } = ended.error as Error;
       const message = `${this.#service}: ${endpoint.addr} did not respond (${(cause as Error).message})`;
       const outcome = isHarmless ? "not-applied" : "unknown";
@@ -164,12 +166,6 @@ class Attempts implements Disposable {
     if (failure === null) return;
     const message = `${this.#service}: the body of the request failed (${messageOf(failure.error)})`;
     throw new ConclaveError("CANCELLED", "unknown", message, { cause: failure.error });
-  }
-
-  /** The caller's signal also ends the body of the response; the timeout does not. */
-  #handOver({ cancel }: Attempt, response: Response): Response {
-    if (this.#init.signal) endBodyWith(this.#init.signal, response, cancel);
-    return response;
   }
 
   #giveUp(limit: AbortSignal): ConclaveError {

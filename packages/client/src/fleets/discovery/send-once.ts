@@ -1,5 +1,6 @@
 /** Sends an HTTP request to one instance, and tells whether a failed one can have arrived. */
 import { subscribe } from "node:diagnostics_channel";
+import { fetchPastStaleConnections } from "./stale-connections.ts";
 
 export type Sent =
   { readonly response: Response } | { readonly error: unknown; readonly mayHaveArrived: boolean };
@@ -41,12 +42,15 @@ export const isStream = (body: unknown): boolean => Symbol.asyncIterator in Obje
 const percentEncoded = (byte: string): string =>
   `%${byte.charCodeAt(0).toString(16).toUpperCase()}`;
 
-/** Never rejects. @param isSafe whether the request has no side effects, so that the runtime may repeat it */
+/** Never rejects. @param isSafe whether the request has no side effects, so that it may be repeated */
 export async function sendOnce(url: string, init: RequestInit, isSafe = false): Promise<Sent> {
   const { redirect = "follow" } = init;
   let isInDoubt = false;
   try {
-    if (isSafe) return { response: await fetch(url, init) };
+    if (isSafe) {
+      const send = isStream(init.body) ? fetch : fetchPastStaleConnections;
+      return { response: await send(url, init) };
+    }
     connectErrors ??= observeConnectErrors();
     // If a connection closes before the response, Bun sends the request again unless the connection was new. So does Deno, unless
     // the body is a stream or a Blob. It sends an empty Blob in chunks, which some servers reject.
