@@ -1,7 +1,8 @@
 // @module-tag locks
 // @module-tag needs/cpu
 
-import { monotonicFences, mutualExclusion, simulate } from "@conclave/testing";
+import type { Client } from "@conclave/client";
+import { monotonicFences, mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { afterEach, expect, test, vi } from "vitest";
 
 const LOST = { code: "LOCK_LOST" };
@@ -192,3 +193,67 @@ test("a release that races an extension leaves no time", () =>
       expect(lock.remaining(), `after ${afterMs} ms`).toBe(0);
     }
   }));
+
+/** Starts `request`, and cuts its client off when the write of the lock has been applied. */
+async function loseResponse<Result>(
+  sim: Simulation,
+  client: Client,
+  request: () => Promise<Result>,
+) {
+  const observer = sim.client();
+  await client.kv.get("seat");
+  sim.delay(client, "100ms");
+  const result = request().catch((error: unknown) => error);
+  const isWritten = async () =>
+    (await observer.kv.getAll("seat/")).items.some(
+      ({ keyText, leaseId }) => !keyText.includes(leaseId.toString(16)),
+    );
+  while (!(await isWritten())) await sim.sleep("10ms");
+  sim.partition(client, "all");
+  return { result };
+}
+
+test.each(["fails", "is cancelled"])(
+  "a lock that its owner has resumed stays, although the request that wrote it %s",
+  (how) =>
+    simulate({ members: 1 }, async (sim) => {
+      const [first, second] = [sim.client(), sim.client()];
+      const cancel = new AbortController();
+      const options = { owner: "cart-7", signal: cancel.signal };
+      const { result } = await loseResponse(sim, first, () =>
+        first.locks.tryFor("seat", "10m", options),
+      );
+      if (how === "is cancelled") cancel.abort();
+      expect(await result).toMatchObject({ outcome: "unknown" });
+      const resumed = await second.locks.resume("seat", { owner: "cart-7" });
+      sim.heal();
+      await sim.advance("30s");
+      expect(await first.locks.tryFor("seat", "10m", { owner: "cart-8" })).toBeNull();
+      await first.close();
+      await resumed!.verify();
+    }),
+);
+
+test.each([
+  { method: "tryFor", waits: false },
+  { method: "acquireFor", waits: false },
+  { method: "acquireFor", waits: true },
+] as const)(
+  "$method with an owner obtains the lock whose response an outage has cost; it waited: $waits",
+  ({ method, waits }) =>
+    simulate({ members: 1 }, async (sim) => {
+      const [first, second] = [sim.client(), sim.client()];
+      if (waits) {
+        const lock = await second.locks.acquire("seat");
+        void sim.sleep("3s").then(() => lock.release());
+      }
+      const request = () => first.locks[method]("seat", "10m", { owner: "cart-7", timeout: "2m" });
+      const { result } = await loseResponse(sim, first, request);
+      const resumed = await second.locks.resume("seat", { owner: "cart-7" });
+      await sim.advance("30s");
+      sim.heal();
+      expect(await result).toMatchObject({ token: resumed!.token });
+      await sim.advance("30s");
+      await resumed!.verify();
+    }),
+);

@@ -25,9 +25,9 @@ import { viewAfterCreationInEmptyQueues } from "../../ownership/mutex/views-with
 import { shortcutOf } from "../../ownership/waiting/shortcuts.ts";
 import type { Rules } from "../../support/arguments/arguments.ts";
 import { CALL_RULES, type Duration, limitsOf } from "../../support/arguments/limits.ts";
-import { JointSignal, onAbort, orAborted } from "../../support/async/abort.ts";
-import { LockLostError } from "../../support/errors/errors.ts";
-import { isOutage, retry } from "../../support/runtime/retry.ts";
+import { inDoubt, JointSignal, onAbort, orAborted } from "../../support/async/abort.ts";
+import { hasCode, LockLostError } from "../../support/errors/errors.ts";
+import { isOutage, isUncertain, retry } from "../../support/runtime/retry.ts";
 import { drawNonce, type Runtime } from "../../support/runtime/runtime.ts";
 import { Deadlocks } from "./deadlock.ts";
 import {
@@ -41,6 +41,8 @@ import { RetainedLocks } from "./retain.ts";
 import { enclosingHolds } from "./task-holds.ts";
 import {
   awaitCleanup,
+  type KeysWrite,
+  putOnLease,
   putOnNewLease,
   retryOnNewLease,
   revokeEventually,
@@ -53,7 +55,8 @@ import { checkOwner } from "./timed-owner.ts";
 export interface TimedLockOptions extends Pick<LockOptions, "timeout" | "signal" | "label"> {
   /**
    * Lets any process find the lock with `locks.resume(name, { owner })`, to extend or release it
-   * without its token. A second request of the same owner waits like any other. Default: none.
+   * without its token. A second request of the same owner waits like any other. After a
+   * request that has failed with the outcome `"unknown"`, the owner may have the lock. Default: none.
    */
   readonly owner?: string | undefined;
 }
@@ -66,12 +69,19 @@ interface TimedGrant {
   readonly written: Written;
 }
 
+/** A write that may have acquired the lock for its owner. */
+interface UnsettledWrite extends Omit<Written, "revision"> {
+  readonly write: KeysWrite;
+  readonly grantAt: (revision: number) => TimedGrant["grant"];
+}
+
 /** The checked arguments of `acquireFor` or `tryFor`. */
 interface TimedRequest {
   readonly names: readonly string[];
   readonly ttlMs: number;
   readonly value: string;
   readonly limits: AcquisitionLimits;
+  readonly hasOwner: boolean;
 }
 
 /** @throws TypeError, RangeError */
@@ -85,7 +95,8 @@ export function resolveTimedRequest(
   const [names, ttlMs] = [namesOf(given), lockTtlMs(ttl)];
   const limits = acquisitionLimitsOf(limitsOf(options, RULES));
   if (options.owner !== undefined) checkOwner(options.owner);
-  return { names, ttlMs, limits, value: entryValue(runtime, options, EXCLUSIVE, names) };
+  const value = entryValue(runtime, options, EXCLUSIVE, names);
+  return { names, ttlMs, limits, value, hasOwner: options.owner !== undefined };
 }
 
 /** One call of `acquireFor` or `tryFor`. */
@@ -95,6 +106,9 @@ export class TimedAcquisition extends Acquisition {
   readonly #names: readonly string[];
   readonly #ttlMs: number;
   readonly #value: string;
+  /** Another process can then resume the lock as soon as it is written, so it is never taken back. */
+  readonly #hasOwner: boolean;
+  #unsettled: UnsettledWrite | null = null;
 
   constructor(context: ClientContext, request: TimedRequest, admitted: AdmittedRequest) {
     const { names, ttlMs, value, limits } = request;
@@ -102,6 +116,12 @@ export class TimedAcquisition extends Acquisition {
     this.#names = names;
     this.#ttlMs = ttlMs;
     this.#value = value;
+    this.#hasOwner = request.hasOwner;
+  }
+
+  override withOutcome(error: unknown): unknown {
+    if (this.#unsettled === null) return super.withOutcome(error);
+    return inDoubt(error, "the owner may have the lock, which resume() would find");
   }
 
   /** Also disposes of this object. */
@@ -116,9 +136,11 @@ export class TimedAcquisition extends Acquisition {
     const { signal } = ending;
     await orAborted(Promise.all(this.context.singleton(RetainedLocks).giveUp(this.#names)), signal);
     const retryIf = (error: unknown) => this.hasTimeout && isOutage(error);
-    return await this.#repeatIfLate(() =>
-      retry(this.context.runtime, { signal, retryIf }, () => this.#createIfFree(signal)),
-    );
+    const create = async () => (await this.#settle()) ?? (await this.#createIfFree(signal));
+    const obtain = () => retry(this.context.runtime, { signal, retryIf }, create);
+    return await this.#repeatIfLate(obtain).catch((error: unknown) => {
+      throw this.withOutcome(error);
+    });
   }
 
   /**
@@ -135,8 +157,10 @@ export class TimedAcquisition extends Acquisition {
       if (context.runtime.clock.nowMs() < written.validUntilMs) {
         return TimedLock.acquired(context, this.#names, { keys, createRevision }, written);
       }
-      this.#abandon(keys);
-      void revokeEventually(context, written.leaseId);
+      if (!this.#hasOwner) {
+        this.#abandon(keys);
+        void revokeEventually(context, written.leaseId);
+      }
       this.unbind();
       this.entry = null;
     }
@@ -144,7 +168,8 @@ export class TimedAcquisition extends Acquisition {
   }
 
   async #createOrWait(): Promise<TimedGrant> {
-    const create = () => this.#createIf(this.#names.map(nobodyIn));
+    const create = async () =>
+      (await this.#settle()) ?? (await this.#createIf(this.#names.map(nobodyIn)));
     const created = await retry(this.context.runtime, { signal: this.signal }, create);
     return created ?? (await this.#waitInQueue());
   }
@@ -164,14 +189,11 @@ export class TimedAcquisition extends Acquisition {
   async #createIf(isFree: readonly Comparison[]): Promise<TimedGrant | null> {
     const nonce = drawNonce(this.context.runtime.prng);
     const keys = this.#names.map((name) => entryKey(name, 0n, nonce) + TIMED_SUFFIX);
-    const written = await this.#put(keys, isFree, this.signal);
-    if (written === null) return null;
-    const { revision } = written;
-    const entry = { names: this.#names, claim: EXCLUSIVE, keys, createRevision: revision };
-    return {
-      grant: grantIfUnblocked(entry, viewAfterCreationInEmptyQueues(this.#names, revision))!,
-      written,
+    const grantAt = (revision: number): TimedGrant["grant"] => {
+      const entry = { names: this.#names, claim: EXCLUSIVE, keys, createRevision: revision };
+      return grantIfUnblocked(entry, viewAfterCreationInEmptyQueues(this.#names, revision))!;
     };
+    return await this.#put(keys, isFree, grantAt, this.signal);
   }
 
   /** The session is its own: closing it removes the entry after any failure, and keeps a delayed request from creating it again. */
@@ -189,7 +211,7 @@ export class TimedAcquisition extends Acquisition {
       const options = { shortcut: shortcutOf(entry), lastAttempt: this.lastAttemptOf(entry) };
       const waiting = entry.untilGranted(this.signal, options);
       const grant = await context.singleton(Deadlocks).detect(entry, waiting, []);
-      return { grant, written: await this.#reattach(entry, enteringMs) };
+      return await this.#reattach(entry, grant, enteringMs);
     } finally {
       const revoking = this.untilRevoked(closeOwn());
       if (revoking !== undefined) await awaitCleanup(context, revoking);
@@ -200,7 +222,11 @@ export class TimedAcquisition extends Acquisition {
    * Moves a granted entry from its session to the lease of the lock.
    * @param enteringMs how long the entry's creation took, which also needed a lease and a write
    */
-  async #reattach(entry: Entry, enteringMs: number): Promise<Written> {
+  async #reattach(
+    entry: Entry,
+    grant: TimedGrant["grant"],
+    enteringMs: number,
+  ): Promise<TimedGrant> {
     const { keys, session } = entry;
     const isOnSession = keys.flatMap((key) => [
       compare({ key }).createRevision.eq(entry.createRevision),
@@ -208,33 +234,58 @@ export class TimedAcquisition extends Acquisition {
     ]);
     using limit = this.limitAfterGrant(session, enteringMs);
     // Retried for as long as the session can survive an outage.
-    const written = await this.#put(keys, isOnSession, limit.signal, session.ttlMs);
-    if (written !== null) return written;
+    const obtained = await this.#put(keys, isOnSession, () => grant, limit.signal, session.ttlMs);
+    if (obtained !== null) return obtained;
     throw new LockLostError("LOCK_LOST", "not-applied", this.#names.join(", "), "deleted");
   }
 
+  /** @returns null if a condition was false */
   async #put(
     keys: readonly string[],
     conditions: readonly Comparison[],
+    grantAt: UnsettledWrite["grantAt"],
     signal: AbortSignal,
     timeoutMs?: number,
-  ): Promise<Written | null> {
+  ): Promise<TimedGrant | null> {
     using ending = new JointSignal(signal);
     const limits = { signal: ending.signal, timeoutMs };
-    const writeFor = (leaseId: bigint) => {
+    const write = { conditions, pairs: keys.map((keyText) => ({ keyText, text: this.#value })) };
+    const writeFor = (leaseId: bigint, validUntilMs: number): KeysWrite => {
+      if (this.#hasOwner) this.#unsettled = { write, leaseId, validUntilMs, grantAt };
       // Nobody would have the token. A closing client waits only for revocations that are registered at once.
-      onAbort(ending.signal, () => this.context.sessions.revokeLater(leaseId, 0));
-      return { conditions, pairs: keys.map((keyText) => ({ keyText, text: this.#value })) };
+      else onAbort(ending.signal, () => this.context.sessions.revokeLater(leaseId, 0));
+      return write;
     };
-    const put = () => putOnNewLease(this.context, writeFor, this.#ttlMs, limits);
+    const ifInDoubt = this.#hasOwner ? "keep" : "delete";
+    const put = () => putOnNewLease(this.context, writeFor, this.#ttlMs, limits, ifInDoubt);
     try {
       const written = await retryOnNewLease(this.context, limits, put);
-      ending.signal.throwIfAborted();
-      return written;
+      if (!this.#hasOwner) ending.signal.throwIfAborted();
+      this.#unsettled = null;
+      return written && { grant: grantAt(written.revision), written };
     } catch (error) {
-      this.#abandon(keys);
+      if (!isUncertain(error)) this.#unsettled = null;
+      if (this.#unsettled === null) this.#abandon(keys);
       throw error;
     }
+  }
+
+  /**
+   * Repeats the write that is in doubt, because a new attempt would wait behind it.
+   * @returns null if there is none, or it has not acquired the lock
+   */
+  async #settle(): Promise<TimedGrant | null> {
+    if (this.#unsettled === null) return null;
+    const { context, signal } = this;
+    const { write, leaseId, validUntilMs, grantAt } = this.#unsettled;
+    const revision = await putOnLease(context, write, leaseId, { signal }).catch(
+      (error: unknown) => (hasCode(error, "LEASE_NOT_FOUND") ? null : Promise.reject(error)),
+    );
+    this.#unsettled = null;
+    if (revision !== null)
+      return { grant: grantAt(revision), written: { leaseId, revision, validUntilMs } };
+    void revokeEventually(context, leaseId);
+    return null;
   }
 
   #abandon(keys: readonly string[]): void {

@@ -66,7 +66,7 @@ export async function putOnLease(
  */
 export async function putOnNewLease(
   context: KeysContext,
-  writeFor: (leaseId: bigint) => KeysWrite,
+  writeFor: (leaseId: bigint, validUntilMs: number) => KeysWrite,
   ttlMs: number,
   limits: CallLimits,
   ifInDoubt: "delete" | "keep" = "delete",
@@ -78,7 +78,7 @@ export async function putOnNewLease(
   const granted = await context.transport.call(Lease.LeaseGrant, request, "idempotent", limits);
   const validUntilMs = sentAtMs + granted.TTL * 1_000;
   try {
-    const revision = await putOnLease(context, writeFor(leaseId), leaseId, limits);
+    const revision = await putOnLease(context, writeFor(leaseId, validUntilMs), leaseId, limits);
     if (revision !== null) return { leaseId, revision, validUntilMs };
   } catch (error) {
     if (ifInDoubt === "delete" || !isUncertain(error)) void revokeEventually(context, leaseId);
