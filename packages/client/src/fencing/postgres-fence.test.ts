@@ -1,7 +1,7 @@
 // @module-tag fencing
 // @module-tag needs/node
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { FENCE_SCOPE, type FenceScope } from "./fence-scope.ts";
 import { StaleFenceError } from "./fence-token.ts";
 import { presentFence, SEARCHED_OBJECTS_MAX } from "./postgres-fence.ts";
@@ -68,4 +68,21 @@ test.each([null, 7, fence, { fence: { revision: 7 } }])("%j is not a holder", as
   await expect(presentFence(holder as never, async () => {})).rejects.toThrow(
     "holder must be a lock",
   );
+});
+
+test("a wait of 10 s is reported once with its remedy, and continues", async () => {
+  vi.useFakeTimers();
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  onTestFinished(() => void vi.useRealTimers().restoreAllMocks());
+  await presentFence({ fence }, async () => {});
+  await failingWith(new Error("refused")).catch(() => {});
+  const query = Promise.withResolvers<void>();
+  const presenting = presentFence({ fence }, () => query.promise);
+  vi.advanceTimersByTime(9_999);
+  expect(warn).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  const message = expect.stringMatching(/"shop\/a, shop\/b".*idle_in_transaction_session_timeout/);
+  expect(warn).toHaveBeenCalledExactlyOnceWith(message, { code: "CONCLAVE_HOLD" });
+  query.resolve();
+  await presenting;
 });

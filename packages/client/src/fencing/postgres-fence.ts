@@ -6,11 +6,18 @@ import { STALE_SQLSTATE } from "./postgres-present.ts";
 /** How many objects are searched for the database's error. An ORM may attach its whole connection to an error. */
 export const SEARCHED_OBJECTS_MAX = 200;
 
+/** A wait for the transaction of an earlier holder is reported after this time. ms */
+const WARN_AFTER_MS = 10_000;
+
 /**
  * Presents a holder's fence to PostgreSQL. Call it first in a transaction: it waits for the open transactions of earlier holders,
  * whose later ones are refused unless this transaction rolls back. The database needs {@link POSTGRES_FENCE_MIGRATION}.
  * Also call `conclave_fencing.require` for each table, or a driver that loses its connection may
  * send the remaining writes without the fence.
+ *
+ * Set PostgreSQL's `idle_in_transaction_session_timeout`, or a holder that is paused inside a
+ * transaction makes its successors wait without a limit. After 10 s, this call emits the warning
+ * `CONCLAVE_HOLD`, and keeps waiting.
  *
  * | library | `execute` |
  * |---|---|
@@ -49,6 +56,7 @@ export async function presentFence(
   const names = namesOf(holder);
   must(typeof execute === "function", "execute", "a function that runs a query", execute);
   const fence = fenceRevision(holder.fence);
+  const timer = setTimeout(warnOfWait, WARN_AFTER_MS, names);
   try {
     const executing = execute(queryOf(names, fence));
     // Query builders send nothing until they are executed or awaited.
@@ -58,7 +66,18 @@ export async function presentFence(
   } catch (error) {
     const stale = staleErrorOf(error, names, fence);
     throw stale === null ? error : rejectionOf(holder.fence, stale);
+  } finally {
+    clearTimeout(timer);
   }
+}
+
+/** A `lock_timeout` would not do: it aborts the valid successor instead of the paused holder. */
+function warnOfWait(names: readonly string[]): void {
+  const message =
+    `presentFence for ${JSON.stringify(names.join(", "))} has waited for ${WARN_AFTER_MS / 1_000} s, ` +
+    "and keeps waiting; an earlier holder probably has an open transaction. Set " +
+    "idle_in_transaction_session_timeout, so that PostgreSQL ends the transactions of paused holders";
+  process.emitWarning(message, { code: "CONCLAVE_HOLD" });
 }
 
 /** The names under which the database stores the holder's fence. @throws TypeError */
