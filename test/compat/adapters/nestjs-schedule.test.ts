@@ -90,15 +90,18 @@ describeEachServer(
         run() {}
       }
       Injectable({ scope: Scope.REQUEST })(Scoped);
-      decorate(Scoped, "run", ClusterCron(EVERY_SECOND));
+      decorate(Scoped, "run", ClusterCron(EVERY_SECOND, { name: "scoped" }));
       await expect(start([await conclave()], [Scoped])).rejects.toThrow(
         "Scoped.run would never run",
       );
     });
 
+    let schedules = 0;
+    const NamedClusterCron = (pattern: string) => ClusterCron(pattern, { name: `${++schedules}` });
+
     describe.each([
       { name: "@Cron", Scheduled: Cron, root: async () => ScheduleModule.forRoot() },
-      { name: "@ClusterCron", Scheduled: ClusterCron, root: conclave },
+      { name: "@ClusterCron", Scheduled: NamedClusterCron, root: conclave },
     ])("$name", ({ Scheduled, root }) => {
       test("runs wrapped, inherited and failing methods, but no overridden one", async () => {
         warnings();
@@ -174,7 +177,7 @@ describeEachServer(
       for (const pattern of patterns) {
         for (const { prototype } of [Theirs, Ours]) Reflect.set(prototype, pattern, () => {});
         decorate(Theirs, pattern, Cron(pattern, { name: pattern, timeZone: "UTC" }));
-        decorate(Ours, pattern, ClusterCron(pattern));
+        decorate(Ours, pattern, ClusterCron(pattern, { name: pattern }));
       }
       const client = await clients.connect();
       const schedule = vi.spyOn(client, "schedule");
@@ -198,9 +201,21 @@ describeEachServer(
           names.add(name);
         }
       }
-      decorate(Jobs, "run", ClusterCron(EVERY_SECOND), ClusterCron("*/1 * * * * *"));
+      decorate(Jobs, "run", ...["a", "b"].map((name) => ClusterCron(EVERY_SECOND, { name })));
       await start([await conclave()], [Jobs]);
-      await expect.poll(() => [...names].sort(), PATIENT).toEqual(["Jobs.run", "Jobs.run#2"]);
+      await expect.poll(() => [...names].sort(), PATIENT).toEqual(["a", "b"]);
+    });
+
+    test.each([
+      { stored: "Jobs.run", options: [undefined] },
+      { stored: "Jobs.run", options: [{ useFactory: () => ({ timezone: "UTC" }) }] },
+      { stored: "Jobs.run#2", options: [{ name: "first" }, {}] },
+    ])("@ClusterCron without a name fails the start, and names $stored", async (row) => {
+      class Jobs {
+        run() {}
+      }
+      decorate(Jobs, "run", ...row.options.map((each) => ClusterCron(EVERY_SECOND, each as never)));
+      await expect(start([await conclave()], [Jobs])).rejects.toThrow(`{ name: "${row.stored}" }`);
     });
 
     test("@Lock, @OnLeader and @ClusterCron build their options from providers, once each", async () => {

@@ -154,7 +154,7 @@ describeEachServer(
         }
       }
       const descriptor = Object.getOwnPropertyDescriptor(Nightly.prototype, "run")!;
-      ClusterCron("* * * * * *")(Nightly.prototype, "run", descriptor);
+      ClusterCron("* * * * * *", { name: "nightly" })(Nightly.prototype, "run", descriptor);
       class App {}
       const { endpoints } = server.deployment;
       const conclave = ConclaveModule.forRoot({

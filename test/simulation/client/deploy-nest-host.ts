@@ -18,7 +18,8 @@ export function releasedNestSdk(release: string): NestSdk {
 export const CURRENT_NEST_SDK: NestSdk = { ...adapter, Client };
 
 function decoratorOf(holder: Holder): MethodDecorator | null {
-  if (holder === "schedule") return adapter.ClusterCron("* * * * * *", { timezone: "UTC" });
+  if (holder === "schedule")
+    return adapter.ClusterCron("* * * * * *", { name: "report", timezone: "UTC" });
   if (holder === "leader") return adapter.OnLeader("relay");
   return holder === "shard" ? adapter.OnShard("feeds", { count: 1, settle: 0 }) : null;
 }

@@ -96,7 +96,7 @@ test.each(nestMixtures)("%s runs every decorator, and stops them", async (_, sdk
   const decorators: Record<keyof Work, MethodDecorator> = {
     lead: sdk.OnLeader("relay"),
     own: sdk.OnShard("feeds", { count: 1, settle: 0 }),
-    run: sdk.ClusterCron("* * * * * *", { timezone: "UTC" }),
+    run: sdk.ClusterCron("* * * * * *", { name: "report", timezone: "UTC" }),
     guarded: sdk.Lock("ledger"),
   };
   for (const [key, decorate] of Object.entries(decorators)) {

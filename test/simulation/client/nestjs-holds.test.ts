@@ -94,7 +94,7 @@ test("@Lock returns the read-only view of a Subject unchanged", () => {
 });
 
 test("a run of @ClusterCron that returns an Observable is not done", () => {
-  const decorator = ClusterCron("* * * * * *", { onError: () => {} });
+  const decorator = ClusterCron("* * * * * *", { name: "report", onError: () => {} });
   return withMethod(
     [decorator],
     () => of("sent"),
@@ -128,7 +128,9 @@ test("a long job stops between two sections while the application closes, and re
     await closing;
     expect(events.slice(-2)).toEqual(["recorded", "closed"]);
   };
-  return withMethod([ClusterCron("* * * * * *")], work, check, { isOwned: true });
+  return withMethod([ClusterCron("* * * * * *", { name: "report" })], work, check, {
+    isOwned: true,
+  });
 });
 
 test("a long job on a given client continues after the application has closed", () => {
@@ -139,25 +141,33 @@ test("a long job on a given client continues after the application has closed", 
       steps.push(step);
     }
   };
-  return withMethod([ClusterCron("* * * * * *")], work, async ({ sim, close }) => {
-    await sim.sleep("2s");
-    const startedMs = sim.nowMs;
-    await close();
-    expect(sim.nowMs - startedMs).toBeLessThan(10_100);
-    await sim.sleep("20s");
-    expect(steps).toEqual([1, 2, 3, 4, 5]);
-  });
+  return withMethod(
+    [ClusterCron("* * * * * *", { name: "report" })],
+    work,
+    async ({ sim, close }) => {
+      await sim.sleep("2s");
+      const startedMs = sim.nowMs;
+      await close();
+      expect(sim.nowMs - startedMs).toBeLessThan(10_100);
+      await sim.sleep("20s");
+      expect(steps).toEqual([1, 2, 3, 4, 5]);
+    },
+  );
 });
 
 test("an application does not wait for a lock that its job has kept after returning", () => {
   const work = async ({ locks }: Client) => void (await locks.try("kept"));
-  return withMethod([ClusterCron("* * * * * *")], work, async ({ sim, close, heldCount }) => {
-    await sim.sleep(2_500);
-    const startedMs = sim.nowMs;
-    await close();
-    expect(sim.nowMs - startedMs).toBeLessThan(1_000);
-    expect(await heldCount()).toBe(1);
-  });
+  return withMethod(
+    [ClusterCron("* * * * * *", { name: "report" })],
+    work,
+    async ({ sim, close, heldCount }) => {
+      await sim.sleep(2_500);
+      const startedMs = sim.nowMs;
+      await close();
+      expect(sim.nowMs - startedMs).toBeLessThan(1_000);
+      expect(await heldCount()).toBe(1);
+    },
+  );
 });
 
 test.each([
@@ -181,7 +191,7 @@ test("the decorators work with a client of the last release", () => {
     await sim.sleep("2s");
     expect(work.mock.calls.length).toBeGreaterThan(1);
   };
-  return withMethod([Lock("order"), ClusterCron("* * * * * *")], work, check, {
+  return withMethod([Lock("order"), ClusterCron("* * * * * *", { name: "report" })], work, check, {
     clientType: releasedClient(),
   });
 });

@@ -170,11 +170,8 @@ export function OnShard(
 
 /** Options of {@link ClusterCron}, in addition to those of {@link Client.schedule}. */
 export interface ClusterCronOptions extends ScheduleOptions {
-  /**
-   * The schedule's name, which must be the same in all processes. Default: the class and method names, such as `Reports.make`, or
-   * `Reports.make#2` for a second decorator on the same method.
-   */
-  readonly name?: string | undefined;
+  /** The schedule's name. All processes that use it share one schedule, even if they belong to different applications. */
+  readonly name: string;
 }
 
 /**
@@ -189,19 +186,28 @@ export interface ClusterCronOptions extends ScheduleOptions {
  */
 export function ClusterCron(
   pattern: string,
-  options: ClusterCronOptions | InjectedOptions<ClusterCronOptions> = {},
+  options: ClusterCronOptions | InjectedOptions<ClusterCronOptions>,
 ): MarkMethod {
   checkSurplus(arguments, 2);
-  return startsWithApplication(async (application, call, defaultName) => {
+  return startsWithApplication(async (application, call, methodName) => {
     const { client } = application;
-    const { name, ...more } = await application.resolve(options);
+    const { name, ...more } = await application.resolve(options ?? {});
+    if (name == null) throw unnamedError(methodName);
     const job = (run: ScheduledRun) => {
       application.adopt();
       return call(run);
     };
-    const schedule = client.schedule(name ?? defaultName, withRanges(pattern), job, more);
+    const schedule = client.schedule(name, withRanges(pattern), job, more);
     return { ready: schedule.next(), stop: () => schedule[Symbol.asyncDispose]() };
   });
+}
+
+/** Two applications can have the same class and method, and a release can rename them. */
+function unnamedError(methodName: string): TypeError {
+  return new TypeError(
+    `@ClusterCron() on ${methodName} needs a name that no other job in the cluster has; to keep ` +
+      `the runs that are stored for this method, pass { name: ${JSON.stringify(methodName)} }`,
+  );
 }
 
 /** The largest value of each field, from seconds to days of the week. */
