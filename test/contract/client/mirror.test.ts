@@ -3,7 +3,7 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, mkdtempDisposable, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect } from "node:util";
@@ -235,6 +235,24 @@ describeEachServer(
         ]);
       },
     );
+
+    test("the final line break of a fallback file is no part of a text, but is of binary data", async () => {
+      const client = await clients.connect();
+      await using directory = await mkdtempDisposable(join(tmpdir(), "live-"));
+      const fallbackFile = join(directory.path, "flag");
+      for (const [file, value = file] of [
+        ["on\n", "on"],
+        ["\xef\xbb\xbfon\r\n", "on"],
+        ["a\nb\n\n", "a\nb\n"],
+        ["\x08\n"],
+        ["\xff\n"],
+      ] as const) {
+        await writeFile(fallbackFile, file, "latin1");
+        const decode = (pair: { value: Uint8Array }) => Buffer.from(pair.value).toString("latin1");
+        await using flag = await client.live("flag", decode, { fallbackFile });
+        expect(flag.value).toBe(value);
+      }
+    });
 
     test("a fallback file is used while the key is absent, and must itself be valid", async () => {
       const client = await clients.connect();

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { readFile } from "node:fs/promises";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
@@ -11,14 +12,21 @@ import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { MIRROR_RULES, Mirror, type MirrorOptions, opened } from "./mirror.ts";
 import type { MirrorBatch } from "./mirror-state.ts";
 
+/** Editors add a byte order mark and a final line break to a text, which are not part of its value. */
+function valueInFile(file: Buffer): Uint8Array {
+  if (!isUtf8(file)) return new Uint8Array(file);
+  const text = file.toString().replace(/^\uFEFF/, "");
+  // Binary data can be valid UTF-8, but then nearly always has other control characters.
+  const isBinary = /[^\P{Cc}\t\r\n]/u.test(text);
+  return bytesFrom(isBinary ? text : text.replace(/\r?\n$/, ""));
+}
+
 /**
  * Reads a fallback value from a file, and decodes it like a value of the key.
  * @throws ConclaveError INVALID_VALUE that names the file, or the file system error
  */
 async function readFallbackFile<T>(path: string, key: Bytes, codec: ValueCodec<T>): Promise<T> {
-  const file = await readFile(path);
-  const hasBom = file.toString("utf8", 0, 3) === "\uFEFF"; // Added by an editor; not part of the value.
-  const value = new Uint8Array(file.subarray(hasBom ? 3 : 0));
+  const value = valueInFile(await readFile(path));
   const unstored = { createRevision: 0, modRevision: 0, version: 0, lease: 0n };
   const pair = new KeyValue(NO_NAMESPACE, { key: bytesFrom(key), value, ...unstored });
   try {
@@ -55,7 +63,7 @@ export interface LiveOptions<T> extends MirrorOptions {
   readonly fallback?: T;
   /**
    * The path of a file that contains the fallback value, in the same format as the key's value. It is read once at startup and decoded by the
-   * same codec. If the file is unreadable or invalid, `live` rejects immediately. Cannot be combined with `fallback`.
+   * same codec, without the final line break of a text. If the file is unreadable or invalid, `live` rejects immediately. Cannot be combined with `fallback`.
    */
   readonly fallbackFile?: string | undefined;
 }
