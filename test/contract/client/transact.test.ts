@@ -346,6 +346,16 @@ describeEachServer(
       await expect(running).rejects.toThrow("needs 3 operations, but opsMax is 2");
     });
 
+    test("the error of a transaction that has read too large a prefix names a lock with kv.count", async () => {
+      const client = await clients.connect();
+      for (const key of ["seats/1", "seats/2"]) await client.kv.put(key, "");
+      const running = client.transact(
+        async (tx) => tx.put("taken", `${(await tx.getAll({ prefix: "seats/" })).length}`),
+        { opsMax: 3 },
+      );
+      await expect(running).rejects.toThrow(/conditions.*take a lock, and call kv\.count/);
+    });
+
     test("a closed client leaves no markers behind", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       await Promise.all(

@@ -285,6 +285,10 @@ function refreshOps(reads: ReadSet, opsMax: number): readonly Op<RangeResult>[] 
   return ops.length <= opsMax ? ops : [];
 }
 
+/** Each key that was read from a prefix needs a condition. */
+const PREFIX_ADVICE =
+  ". To limit the number of keys below a prefix, have all writers take a lock, and call kv.count under it";
+
 /** @throws ConclaveError TOO_LARGE */
 export function assertFits(
   { conditions, writes, opsMax }: CommitRequest,
@@ -300,7 +304,8 @@ export function assertFits(
     if (count <= opsMax) continue;
     const message =
       `the transaction needs ${count} ${what}, but opsMax is ${opsMax}; ` +
-      "use fewer keys, or raise that option up to the servers' --max-txn-ops";
+      "use fewer keys, or raise that option up to the servers' --max-txn-ops" +
+      (what === "conditions" ? PREFIX_ADVICE : "");
     throw new ConclaveError("TOO_LARGE", "not-applied", message);
   }
 }
