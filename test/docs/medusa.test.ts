@@ -4,6 +4,7 @@
 // @module-tag needs/servers
 
 /** Runs the provider of the guide against the rules of Medusa's locking interface. */
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { clientsOf } from "../support/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
@@ -25,7 +26,9 @@ describeEachServer("the locking provider for Medusa", (server) => {
   const clients = clientsOf(server);
   const twoProviders = async (): Promise<[Provider, Provider]> => {
     const create = await programOf<Provider>("medusa-locking.md", "class ", (source) =>
-      source.replace(/const locking = (.*?;).*/s, "return $1"),
+      source
+        .replace("createClient(options.endpoints)", "client")
+        .replace(/export default .*/s, "return new ConclaveLockingProvider({}, {});"),
     );
     return [await create(await clients.connect(), {}), await create(await clients.connect(), {})];
   };
@@ -56,6 +59,23 @@ describeEachServer("the locking provider for Medusa", (server) => {
     await there.releaseAll(ADA);
     await there.acquire(["b", "b/c"], BOB);
     await expect(there.acquire("a", BOB)).rejects.toThrow("Failed to acquire");
+  });
+
+  test("execute takes any number of keys, and callers that share some do not deadlock", async () => {
+    const [here, there] = await twoProviders();
+    const items = Array.from({ length: 40 }, (_, at) => `item${at}`);
+    let sold = 0;
+    const sell = async () => {
+      const before = sold;
+      await here.execute([], () => setImmediate());
+      sold = before + 1;
+    };
+    const carts = [items, ["item9", "item0"], items.toReversed(), ["item9"]];
+    const patient = { timeout: 600 };
+    await Promise.all(
+      carts.map((keys, at) => (at % 2 ? there : here).execute(keys, sell, patient)),
+    );
+    expect(sold).toBe(carts.length);
   });
 
   test("execute excludes other jobs, and waits only for its timeout", async () => {
