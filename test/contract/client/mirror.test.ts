@@ -243,7 +243,7 @@ describeEachServer(
       for (const [file, value = file] of [
         ["on\n", "on"],
         ["\xef\xbb\xbfon\r\n", "on"],
-        ["a\nb\n\n", "a\nb\n"],
+        ["a\nb\n\n", "a\nb"],
         ["\x08\n"],
         ["\xff\n"],
       ] as const) {

@@ -12,13 +12,13 @@ import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { MIRROR_RULES, Mirror, type MirrorOptions, opened } from "./mirror.ts";
 import type { MirrorBatch } from "./mirror-state.ts";
 
-/** Editors add a byte order mark and a final line break to a text, which are not part of its value. */
+/** Editors add a byte order mark and final line breaks to a text, which are not part of its value. */
 function valueInFile(file: Buffer): Uint8Array {
   if (!isUtf8(file)) return new Uint8Array(file);
   const text = file.toString().replace(/^\uFEFF/, "");
   // Binary data can be valid UTF-8, but then nearly always has other control characters.
   const isBinary = /[^\P{Cc}\t\r\n]/u.test(text);
-  return bytesFrom(isBinary ? text : text.replace(/\r?\n$/, ""));
+  return bytesFrom(isBinary ? text : text.replace(/[\r\n]+$/, ""));
 }
 
 /**
@@ -63,7 +63,7 @@ export interface LiveOptions<T> extends MirrorOptions {
   readonly fallback?: T;
   /**
    * The path of a file that contains the fallback value, in the same format as the key's value. It is read once at startup and decoded by the
-   * same codec, without the final line break of a text. If the file is unreadable or invalid, `live` rejects immediately. Cannot be combined with `fallback`.
+   * same codec, without the final line breaks of a text. If the file is unreadable or invalid, `live` rejects immediately. Cannot be combined with `fallback`.
    */
   readonly fallbackFile?: string | undefined;
 }
