@@ -35,7 +35,10 @@ export function clientsOf(server: ServerUnderTest) {
     tickers.push(setInterval(() => clock.advance(TICK_MS), TICK_MS));
   afterEach(async () => {
     clocks.splice(0).forEach(run); // Closing may wait for a retry.
-    await Promise.all(open.splice(0).map((client) => client.close().catch(unlessLoss)));
+    const closing = open.splice(0);
+    await Promise.all(closing.map((client) => client.close().catch(unlessLoss)));
+    // A callback that never ends would keep its client until a later test.
+    await Promise.all(closing.map((client) => client.close({ grace: 0 })));
     tickers.splice(0).forEach(clearInterval);
     namespace = server.prefix("sdk");
   });
