@@ -16,7 +16,12 @@ const sources = readdirSync(import.meta.dirname, { recursive: true, encoding: "u
   }));
 
 test.each([
-  { what: "a timer outside the injected clock", pattern: /\bset(Timeout|Interval)\(/, only: [] },
+  // The fencing entry imports nothing else of the SDK, so it has neither its clock nor its warnings.
+  {
+    what: "a timer outside the injected clock",
+    pattern: /\bset(Timeout|Interval)\(/,
+    only: ["fencing/postgres-fence.ts"],
+  },
   {
     what: "a list of error codes beside the table in retry.ts",
     pattern: /Set<ErrorCode>|includes\(error\.code\)/,
@@ -36,7 +41,7 @@ test.each([
   {
     what: "a process warning",
     pattern: /emitWarning|emit\(\s*"warning"/,
-    only: ["support/errors/warn.ts"],
+    only: ["fencing/postgres-fence.ts", "support/errors/warn.ts"],
   },
   {
     what: "a change of a shutdown's stage, or the creation of a section",
