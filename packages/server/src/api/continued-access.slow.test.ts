@@ -207,3 +207,12 @@ test("after a new password, the SDK's watch resumes without a gap, or reports wh
   expect((await informed.next()).value?.text).toBe("the secret");
   await expect(uninformed.next()).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
 });
+
+test("a watch without a token ends so that its client signs in when authentication is enabled", async () => {
+  const member = await memberWithUsers(false);
+  const received = await READERS["a JSON watch"]!(member);
+  await expect.poll(() => received.text).not.toBe("");
+  await member.root.users.enableAuth();
+  await expect.poll(() => received.text).toContain(SIGN_IN_AGAIN.message);
+  expect(received.text).not.toContain('"canceled":true');
+});

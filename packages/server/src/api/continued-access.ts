@@ -92,7 +92,10 @@ export function superviseStreams(
 function review(users: UserDirectory, stream: OpenStream): void {
   if (stream.method.outlivesRights) return;
   // A password or a token takes time to verify, and the next write does not wait for that.
-  const isIdentified = stream.authRevision > 0 || maybeIdentifyByCertificate(stream, users);
+  // Go's client has no token before authentication is enabled, and signs in only after UNAVAILABLE.
+  const isIdentified =
+    stream.authRevision > 0 ||
+    (maybeIdentifyByCertificate(stream, users) && users.since(stream.user) !== null);
   const refusal = isIdentified ? streamRefusal(users, stream) : SIGN_IN_AGAIN;
   if (refusal !== null) stream.cutOff(refusal);
   else stream.handler?.endForbidden?.((range) => watchRefusal(users, stream, range));
