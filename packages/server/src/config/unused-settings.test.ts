@@ -14,7 +14,9 @@ function warningsOf(line: string, environment = {}): readonly string[] {
 const BACKUPS = "--snapshot-dir=backups --snapshot-schedule=1h";
 const HTTPS = "--listen-client-urls=https://127.0.0.1:2379";
 const PAIR = "--cert-file=a --key-file=b";
-const PEER_PAIR = "--peer-cert-file=a --peer-key-file=b";
+const PEER_FILES = "--peer-cert-file=a --peer-key-file=b";
+const PEER_HTTPS = "--listen-peer-urls=https://127.0.0.1:2380";
+const PEER_PAIR = `${PEER_FILES} ${PEER_HTTPS}`;
 
 test.each([
   ["--snapshot-keep=3", "", BACKUPS],
@@ -23,12 +25,14 @@ test.each([
   ['--log-rotation-config-json={"maxsize":1}', "", "--enable-log-rotation --log-outputs=a.log"],
   ["--cors=*", "--enable-grpc-gateway=false", ""],
   ["--auto-tls", `${HTTPS} ${PAIR}`, HTTPS],
-  ["--peer-auto-tls", PEER_PAIR, ""],
+  ["--peer-auto-tls", PEER_PAIR, PEER_HTTPS],
+  ["--peer-auto-tls", "", PEER_HTTPS],
+  [PEER_FILES, "", PEER_HTTPS],
   ["--tls-min-version=TLS1.3", "", PEER_PAIR],
   ["--tls-max-version=TLS1.2", "", `${HTTPS} ${PAIR}`],
   ["--cipher-suites=TLS_AES_128_GCM_SHA256", "", `${HTTPS} ${PAIR}`],
   ["--trusted-ca-file=c", `${PAIR} ${HTTPS},http://127.0.0.1:2381`, `${PAIR} ${HTTPS}`],
-  ["--peer-trusted-ca-file=c", PEER_PAIR, `${PEER_PAIR} --listen-peer-urls=https://127.0.0.1:2380`],
+  ["--peer-trusted-ca-file=c", PEER_FILES, PEER_PAIR],
 ])("%s is named beside %j, but not beside %j", (flag, unused, used) => {
   const named = expect.stringMatching(`^${flag.split("=")[0]} (is ignored|has no effect)`);
   expect(warningsOf(`${flag} ${unused}`)).toEqual([named]);

@@ -17,7 +17,7 @@ export function unusedSettingsOf(
   const warnings = findingsOf(options, config).map(
     ([setting, , reason]) => `${flagForSetting(setting, labels)} is ignored: ${reason}`,
   );
-  return [...warnings, ...uncheckedUrls(config, labels)];
+  return [...warnings, ...uncheckedUrls(config, labels), ...unencryptedPeerUrls(config, labels)];
 }
 
 /** For an embedded member. @throws TypeError for an option that other options leave unused */
@@ -90,4 +90,18 @@ function uncheckedUrls(config: ServerConfig, labels: ReadonlyMap<string, string>
     const label = flagForSetting(setting, labels);
     return `${label} has no effect on ${open.join(", ")}: without TLS, no certificate is required`;
   });
+}
+
+/** Not an error: in a move to TLS, each member has the setting before it has an https URL. */
+function unencryptedPeerUrls(
+  { peerTls, listenPeerUrls }: ServerConfig,
+  labels: ReadonlyMap<string, string>,
+): readonly string[] {
+  const open = listenPeerUrls.filter((url) => !isEncrypted(url)).map(({ text }) => text);
+  // With a CA, `uncheckedUrls` names them.
+  if (peerTls === null || peerTls.trustedCaFile !== null || open.length === 0) return [];
+  const label = flagForSetting(peerTls.own === null ? "peerAutoTls" : "peerCertFile", labels);
+  return [
+    `${label} has no effect on ${open.join(", ")}: that traffic is not encrypted; use https in the peer URLs`,
+  ];
 }
