@@ -20,6 +20,7 @@ import {
   WANTS_PROCESS_HEADER,
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import { presentLeaseId } from "../member/leases/restored-leases.ts";
 import type { Member } from "../member/member.ts";
 import { answerIfForbidden, CommandCall, decoding, failWith, ReadCall } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
@@ -63,13 +64,24 @@ function registerGrantAndRevoke(register: Register, member: Member, writes: Writ
       if (allowed !== null) member.leases.grant(request.TTL, request.ID, allowed);
     }),
   );
+  const { machine } = member.state;
+  const revoke = (call: UnaryCall, request: LeaseRevokeRequest, body: Uint8Array): void => {
+    const waiter = new CommandCall(call, "lease-revoke", ({ revision }) =>
+      LeaseRevokeResponse.encode({ header: member.state.header(revision) }),
+    );
+    writes.propose(LEASE_REVOKE, call, request, body, waiter);
+  };
+  const revokeRestored = (call: UnaryCall, { ID }: LeaseRevokeRequest): void => {
+    const request = { ID: presentLeaseId(machine, ID) };
+    revoke(call, request, LeaseRevokeRequest.encode(request));
+  };
   register(
     Lease.LeaseRevoke,
     decoding(LeaseRevokeRequest, (call, request, body) => {
-      const waiter = new CommandCall(call, "lease-revoke", ({ revision }) =>
-        LeaseRevokeResponse.encode({ header: member.state.header(revision) }),
-      );
-      writes.propose(LEASE_REVOKE, call, request, body, waiter);
+      const { ID } = request;
+      if (machine.isLoaded && presentLeaseId(machine, ID) === ID) revoke(call, request, body);
+      // A client may have been granted the ID again, in an entry that this member has not applied yet.
+      else member.consensus.readLinearizable(new ReadCall(call, request, revokeRestored));
     }),
   );
 }

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { access, readlink, rm, rmdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { type ByteString, deferred, systemClock } from "@conclave/base";
@@ -14,6 +13,7 @@ import {
 import { KeyValue } from "@conclave/wire";
 import type { ServerConfig } from "../config/options.ts";
 import { initialIds } from "../config/resolve.ts";
+import { restoredLeaseId } from "../member/leases/restored-leases.ts";
 import { reserveOf } from "../member/resources/disk-space.ts";
 import { encodeRestartEntry, restartRevision } from "../member/state/restart-revision.ts";
 import {
@@ -44,7 +44,9 @@ const FIRST = 1;
 /** Estimates for the space check: LevelDB's overhead during compactions, and the initial size of the log. */
 const STATE_FACTOR = 1.5;
 const LOG_BYTES = 64 * 1024 * 1024;
-const LEASE_ID_MASK = 2n ** 63n - 1n;
+
+/** Part of the cluster ID. 2.0.0 derives other lease IDs, and has " expire" here. */
+const LEASE_VARIANTS = { expire: " expire by id", keep: "", drop: " drop" } as const;
 
 /** The TTL of a lease that keys refer to, but that is not in the backup. */
 export const LOST_LEASE_SECONDS = 60;
@@ -58,7 +60,7 @@ export interface RestoreOptions {
   /** Revisions to skip, so that none is issued twice; all earlier ones are then compacted. Null: see {@link restartRevision}. */
   readonly revisionsSkipped: number | null;
   /**
-   * - "expire": leases get new ids, so no client can renew them, and their keys last for one TTL.
+   * - "expire": leases get new ids, so no client can renew them, and their keys last for one TTL, unless revoked.
    *   A client that could renew its lease would never learn that its later locks are gone.
    * - "keep": for a planned move, in which nothing was written after the backup.
    * - "drop": omits leases and their keys.
@@ -140,7 +142,7 @@ const needsAgreement = ({ config, revisionsSkipped }: RestoreOptions): boolean =
 function profileOf(file: BackupContent, options: RestoreOptions): MemberProfile {
   const { config, leases, users } = options;
   // Members that begin with different logs, leases or users must not form one cluster.
-  const variant = `${needsAgreement(options) ? " restart" : ""}${leases === "keep" ? "" : ` ${leases}`}${users?.id ?? ""}`;
+  const variant = `${needsAgreement(options) ? " restart" : ""}${LEASE_VARIANTS[leases]}${users?.id ?? ""}`;
   const initialClusterToken = `${config.initialClusterToken} ${file.digest}${variant}`;
   const { clusterId, memberId, memberIds } = initialIds({ ...config, initialClusterToken });
   const members = config.initialMembers.map(({ name, peerUrls }, at) => {
@@ -273,13 +275,6 @@ function restartEntryOf({ profile, revision }: RestoredMember): Entry {
   return { index: FIRST + 1, term: FIRST + rank, kind: "command", data };
 }
 
-/** The id of an expiring lease: the same on all members, and unknown to the lease's client. */
-function expiringLeaseId(id: bigint, file: BackupContent): bigint {
-  return (
-    createHash("sha256").update(`${file.digest} ${id}`).digest().readBigInt64BE() & LEASE_ID_MASK
-  );
-}
-
 async function writeState(
   store: DurableStateStore,
   file: BackupContent,
@@ -292,7 +287,7 @@ async function writeState(
     store.put(key, value);
     store.seal(0);
   };
-  const leaseIdOf = (id: bigint): bigint => (expiresLeases ? expiringLeaseId(id, file) : id);
+  const leaseIdOf = (id: bigint): bigint => (expiresLeases ? restoredLeaseId(id) : id);
   const pairOf = (stored: EtcdRevision): Uint8Array => {
     if (!expiresLeases || stored.isTombstone || stored.lease === 0n) return stored.pair();
     return KeyValue.encode({ ...KeyValue.decode(stored.pair()), lease: leaseIdOf(stored.lease) });

@@ -11,6 +11,7 @@ import { freePorts } from "../../../../test/support/free-ports.ts";
 import { type Logger, silentLogger } from "../observe/logger.ts";
 import { clusterOf, KEY } from "../testing/restorable-cluster.ts";
 import { runConclave } from "../testing/run-conclave.ts";
+import { bytes } from "../testing/running-member.ts";
 
 const TIMEOUT_MS = 120_000;
 
@@ -278,6 +279,36 @@ test.each([1, 2])(
     await callAt(0)(Auth.UserChangePassword, { name: "root", password: "new" }, tokens[0]);
     for (const token of tokens) {
       await expect(callAt(0)(KV.Put, KEY, token)).rejects.toThrow("invalid auth token");
+    }
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "a lease can be revoked by its old ID after restores, but not renewed",
+  async () => {
+    const { start, save, restore, callAt, clientUrl } = await clusterOf(1);
+    for (const ID of [7n, 8n]) {
+      await callAt(0)(Lease.LeaseGrant, { ID, TTL: 3_600 });
+      await callAt(0)(KV.Put, { key: bytes(`${ID}`), lease: ID });
+    }
+    const exists = async (key: string) =>
+      (await callAt(0)(KV.Range, { key: bytes(key) })).count === 1;
+    for (const ID of [7n, 8n]) {
+      await save();
+      await restore();
+      await start();
+      const body = JSON.stringify({ ID: `${ID}` });
+      const renewal = await fetch(`${clientUrl(0)}/v3/lease/keepalive`, { method: "POST", body });
+      expect(await renewal.text()).toMatch(/^(?!.*"TTL").*"ID"/);
+      // A new lease with the old ID is another lease.
+      await callAt(0)(Lease.LeaseGrant, { ID, TTL: 3_600 });
+      await callAt(0)(Lease.LeaseRevoke, { ID });
+      expect(await exists(`${ID}`)).toBe(true);
+
+      await callAt(0)(Lease.LeaseRevoke, { ID });
+      expect(await exists(`${ID}`)).toBe(false);
+      await expect(callAt(0)(Lease.LeaseRevoke, { ID })).rejects.toThrow("lease not found");
     }
   },
   TIMEOUT_MS,
