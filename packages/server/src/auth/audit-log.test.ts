@@ -3,16 +3,28 @@
 
 import { execFileSync } from "node:child_process";
 import { constants, openSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
+import {
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  readlink,
+  rename,
+  rm,
+  rmdir,
+  symlink,
+  writeFile,
+} from "node:fs/promises";
 import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "@conclave/base";
+import { KV } from "@conclave/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { startServer } from "../lifecycle/server.ts";
 import { silentLogger } from "../observe/logger.ts";
 import { refusalOf } from "../process/exit.ts";
-import { IN_MEMORY } from "../testing/running-member.ts";
+import { bytes, IN_MEMORY, runningMember } from "../testing/running-member.ts";
 import { AuditLog } from "./audit-log.ts";
 
 const entryOf = (user: string) => ({ user, from: "127.0.0.1:1", method: "KV.Put", about: ["a"] });
@@ -52,6 +64,37 @@ test("the audit log continues in a new file after its file was moved", async () 
   await log.close();
   expect(await usersIn(path)).toEqual(["after"]);
   expect(await usersIn(`${path}.1`)).toEqual(["before"]);
+});
+
+const ROTATION = { logRotation: true, logRotationConfig: '{"maxsize":1,"maxbackups":1}' } as const;
+const FULL = `${JSON.stringify({ user: "before", padding: "x".repeat(1024 * 1024) })}\n`;
+
+async function putOnce(auditLog: string): Promise<void> {
+  const { server, call } = await runningMember({ ...ROTATION, auditLog });
+  await call(KV.Put, { key: bytes("key") });
+  await server.close();
+}
+
+test("log rotation starts a new audit log when it is full, and deletes the oldest", async () => {
+  const directory = await directoryForTest();
+  const path = join(directory, "audit.log");
+  await writeFile(path, FULL);
+  await writeFile(join(directory, "audit-2020-01-01T00-00-00.000.log"), "");
+  await putOnce(path);
+  await putOnce(path);
+  const [rotated = "", ...others] = (await readdir(directory)).sort();
+  expect(others).toEqual(["audit.log"]);
+  expect(await usersIn(join(directory, rotated))).toEqual(["before"]);
+  expect(await usersIn(path)).toEqual([null, null]);
+});
+
+test("log rotation leaves an audit log that is a link, such as /dev/stdout", async () => {
+  const directory = await directoryForTest();
+  const [path, target] = [join(directory, "audit.log"), join(directory, "target")];
+  await writeFile(target, FULL);
+  await symlink(target, path);
+  await putOnce(path);
+  expect([await readlink(path), await usersIn(path)]).toEqual([target, ["before", null]]);
 });
 
 test.each(['{"time":"20', '{"user":"before"}\n'])(

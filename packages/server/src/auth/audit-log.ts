@@ -1,9 +1,11 @@
 import { constants } from "node:fs";
-import { open, stat } from "node:fs/promises";
+import { lstat, open, stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "@conclave/base";
+import type { LogRotation } from "../config/options.ts";
 import { ConfigError } from "../config/values.ts";
 import { trackLogCall } from "../observe/log-calls.ts";
+import { renameFull, retire } from "../observe/log-outputs.ts";
 import type { Logger } from "../observe/logger.ts";
 import { errorCode } from "../storage/disk/errors.ts";
 
@@ -51,6 +53,8 @@ export class AuditLog {
   readonly #path: string;
   readonly #clock: Clock;
   readonly #logger: Logger;
+  readonly #rotation: LogRotation | null;
+  #isRotationFailing = false;
   #lines = "";
   /** Lines that are being written. */
   #batch: Uint8Array = new Uint8Array(0);
@@ -64,20 +68,29 @@ export class AuditLog {
   #isAbandoned = false;
   #retry: () => void = () => {};
 
-  private constructor(path: string, clock: Clock, logger: Logger) {
+  private constructor(path: string, clock: Clock, logger: Logger, rotation: LogRotation | null) {
+    this.#rotation = rotation;
     this.#path = path;
     this.#clock = clock;
     this.#logger = logger;
   }
 
   /** @throws ConfigError if the file cannot be written */
-  static async open(path: string, clock: Clock, logger: Logger): Promise<AuditLog> {
-    const log = new AuditLog(path, clock, logger);
+  static async open(
+    path: string,
+    clock: Clock,
+    logger: Logger,
+    rotation: LogRotation | null = null,
+  ): Promise<AuditLog> {
+    const log = new AuditLog(path, clock, logger, rotation);
     try {
       await (await open(path, OPEN_FLAGS, 0o600)).close();
     } catch (error) {
       if (await isWaitingForReader(error, path)) return log;
       throw new ConfigError("auditLog", `cannot be written: ${(error as Error).message}`);
+    }
+    if (rotation !== null && !(await lstat(path)).isFile()) {
+      logger.warn(`log rotation is ignored: ${path} is not a regular file`);
     }
     return log;
   }
@@ -121,6 +134,7 @@ export class AuditLog {
       }
       const isLast = this.#isClosed;
       try {
+        if (this.#rotation !== null) await trackLogCall(this.#maybeRotate(this.#rotation));
         await this.#append();
         if (this.#isFailing) this.#logger.info("the audit log is writable again");
         this.#isFailing = false;
@@ -131,6 +145,24 @@ export class AuditLog {
       }
     }
     this.#writing = null;
+  }
+
+  /** Starts a new file if the batch does not fit. After a failure, the lines go to the full file. */
+  async #maybeRotate(rotation: LogRotation): Promise<void> {
+    const path = this.#path;
+    // Not `stat`: a link such as /dev/stdout must not be renamed.
+    const file = await lstat(path).catch(() => null);
+    if (!file?.isFile() || file.size === 0) return;
+    if (file.size + this.#batch.length <= rotation.sizeBytesMax) return;
+    try {
+      await retire(await renameFull(path, rotation, new Date()), path, rotation, () => new Date());
+      this.#isRotationFailing = false;
+    } catch (error) {
+      if (!this.#isRotationFailing) {
+        this.#logger.error("the audit log cannot be rotated", { path, error: error as Error });
+      }
+      this.#isRotationFailing = true;
+    }
   }
 
   #onFailure(error: Error): void {

@@ -415,7 +415,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Logging and HTTP", "enable-log-rotation", "logRotation", boolean, [
     "false",
-    "Rotate the log file when it is full; requires a file in --log-outputs.",
+    "Rotate the file in --log-outputs and the audit log when they are full; requires one of them.",
   ]),
   flag("Logging and HTTP", "log-rotation-config-json", "logRotationConfig", emptyIsNone(text), [
     d.logRotationConfig,

@@ -55,10 +55,11 @@ const DAY_MS = 86_400_000;
 function rotationOf(options: ServerOptions, outputs: readonly string[]): LogRotation | null {
   const { logRotation = false, logRotationConfig = serverDefaults.logRotationConfig } = options;
   if (!logRotation) return null;
+  const fileCount = outputs.filter(isFileOutput).length;
   checkSetting(
-    outputs.filter(isFileOutput).length === 1,
+    fileCount === 1 || (fileCount === 0 && Boolean(options.auditLog)),
     "logOutputs",
-    "must contain exactly one file if log files are rotated",
+    "must contain exactly one file if log files are rotated, or none if there is an audit log",
   );
   const setting = "logRotationConfig";
   const config = new Map<string, unknown>();

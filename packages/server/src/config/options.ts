@@ -194,7 +194,7 @@ export interface ServerOptions {
    * embedded server.
    */
   readonly logOutputs?: readonly string[] | undefined;
-  /** Rotates log files when they reach their size limit. Default false. */
+  /** Rotates the log file and the audit log when they reach their size limit. Default false. */
   readonly logRotation?: boolean | undefined;
   /** The rotation settings in etcd's JSON format: `maxsize` in MB, `maxage` in days, `maxbackups`, `localtime` and `compress`. */
   readonly logRotationConfig?: string | undefined;

@@ -85,8 +85,11 @@ export async function openSystemHost(
   };
 }
 
-async function openAuditLog({ clock, logger, parts }: Startup, path: string): Promise<AuditLog> {
-  parts.auditLog = await AuditLog.open(path, clock, logger);
+async function openAuditLog(
+  { config, clock, logger, parts }: Startup,
+  path: string,
+): Promise<AuditLog> {
+  parts.auditLog = await AuditLog.open(path, clock, logger, config.logRotation);
   return parts.auditLog;
 }
 

@@ -4,6 +4,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import { createGzip } from "node:zlib";
+import { assert } from "@conclave/base";
 import type { WrittenFile } from "./background-writer.ts";
 
 /** Outputs that are not files. */
@@ -59,49 +60,66 @@ export class LogFile implements WrittenFile {
 
   /** Renames the file with the current time, and opens a new one. If that fails, the old file is used until it has grown by the limit again. */
   async rotate(): Promise<void> {
+    const rotation = this.#rotation;
+    assert(rotation !== null, "a file without rotation is never full");
     this.#sizeBytes = 0;
     try {
-      const old = this.#nameAt(this.#now());
-      await rename(this.#path, old);
+      const renamed = await renameFull(this.#path, rotation, this.#now());
       const previous = this.#descriptor;
       this.#descriptor = await promisify(open)(this.#path, "a", MODE);
       await promisify(close)(previous);
-      if (this.#rotation?.isCompressed) void compress(old);
-      await this.#deleteOld();
+      await retire(renamed, this.#path, rotation, this.#now);
     } catch {
       // There is nowhere to report it.
     }
   }
+}
 
-  #nameAt(now: Date): string {
-    const { isLocalTime = false } = this.#rotation ?? {};
-    const offsetMs = isLocalTime ? now.getTimezoneOffset() * 60_000 : 0;
-    const time = new Date(now.getTime() - offsetMs).toISOString().slice(0, -1).replaceAll(":", "-");
-    const extension = extname(this.#path);
-    return `${this.#path.slice(0, this.#path.length - extension.length)}-${time}${extension}`;
-  }
+/** Gives a full file the name of the current time. @returns that name */
+export async function renameFull(path: string, rotation: Rotation, now: Date): Promise<string> {
+  const renamed = nameAt(path, rotation, now);
+  await rename(path, renamed);
+  return renamed;
+}
 
-  async #deleteOld(): Promise<void> {
-    const { filesMax = Infinity, ageMsMax = Infinity } = this.#rotation ?? {};
-    const directory = dirname(this.#path);
-    const extension = extname(this.#path);
-    const stem = basename(this.#path, extension);
-    const old = (await readdir(directory))
-      .filter((name) => {
-        const plain = name.replace(/\.gz$/, "");
-        if (!plain.startsWith(stem) || !plain.endsWith(extension)) return false;
-        return TIME.test(plain.slice(stem.length, plain.length - extension.length));
-      })
-      .sort()
-      .reverse();
-    // Names that are further ahead than daylight saving time explains come from a wrong clock, and count as the oldest.
-    const horizon = basename(this.#nameAt(new Date(this.#now().getTime() + 2 * 3_600_000)));
-    old.sort((a, b) => Number(a > horizon) - Number(b > horizon));
-    for (const [nth, name] of old.entries()) {
-      const path = join(directory, name);
-      const ageMs = this.#now().getTime() - (await stat(path)).mtimeMs;
-      if (nth >= filesMax || ageMs > ageMsMax) await rm(path);
-    }
+/** Starts to compress a file that is no longer written, and deletes the oldest ones of `path`. */
+export async function retire(
+  renamed: string,
+  path: string,
+  rotation: Rotation,
+  now: () => Date,
+): Promise<void> {
+  if (rotation.isCompressed) void compress(renamed);
+  await deleteOld(path, rotation, now);
+}
+
+function nameAt(path: string, { isLocalTime }: Rotation, now: Date): string {
+  const offsetMs = isLocalTime ? now.getTimezoneOffset() * 60_000 : 0;
+  const time = new Date(now.getTime() - offsetMs).toISOString().slice(0, -1).replaceAll(":", "-");
+  const extension = extname(path);
+  return `${path.slice(0, path.length - extension.length)}-${time}${extension}`;
+}
+
+async function deleteOld(current: string, rotation: Rotation, now: () => Date): Promise<void> {
+  const { filesMax, ageMsMax } = rotation;
+  const directory = dirname(current);
+  const extension = extname(current);
+  const stem = basename(current, extension);
+  const old = (await readdir(directory))
+    .filter((name) => {
+      const plain = name.replace(/\.gz$/, "");
+      if (!plain.startsWith(stem) || !plain.endsWith(extension)) return false;
+      return TIME.test(plain.slice(stem.length, plain.length - extension.length));
+    })
+    .sort()
+    .reverse();
+  // Names that are further ahead than daylight saving time explains come from a wrong clock, and count as the oldest.
+  const horizon = basename(nameAt(current, rotation, new Date(now().getTime() + 2 * 3_600_000)));
+  old.sort((a, b) => Number(a > horizon) - Number(b > horizon));
+  for (const [nth, name] of old.entries()) {
+    const path = join(directory, name);
+    const ageMs = now().getTime() - (await stat(path)).mtimeMs;
+    if (nth >= filesMax || ageMs > ageMsMax) await rm(path);
   }
 }
 
