@@ -18,6 +18,8 @@ EXPOSE 2379 2380
 ENV ETCD_DATA_DIR=/data
 # Otherwise glibc keeps freed memory separately for each thread, and the process keeps growing.
 ENV MALLOC_ARENA_MAX=2
+# For `docker exec CONTAINER conclave …`, which is how the first user is added.
+ENV PATH=/opt/conclave/node_modules/.bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 ENTRYPOINT ["/opt/conclave/node_modules/.bin/conclave"]
 # Calls from outside the container are refused until there are users or client certificates, or ETCD_TRUST_NETWORK=true.
 CMD ["serve", "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://127.0.0.1:2379"]

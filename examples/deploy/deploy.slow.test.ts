@@ -4,7 +4,7 @@
 
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
@@ -13,7 +13,13 @@ import { run } from "../../scripts/commands.mjs";
 import { packageManagerEnvironment } from "../../scripts/install.mjs";
 import { sandbox } from "../../test/chaos/sandbox.ts";
 import { runCommand } from "../../test/support/run-command.ts";
-import { conclaveServer, kubectl, missingOf, systemdAnalyze } from "../../test/support/tools.ts";
+import {
+  conclaveServer,
+  helm,
+  kubectl,
+  missingOf,
+  systemdAnalyze,
+} from "../../test/support/tools.ts";
 import { JOB_TIMEOUT_MS, launch } from "../../test/system/dns-bootstrap/launch.ts";
 import type { Image } from "../../test/system/dns-bootstrap/pods.ts";
 
@@ -25,6 +31,22 @@ async function temporaryDirectory(onEnd: (remove: () => Promise<void>) => void):
   const directory = await mkdtemp(join(tmpdir(), "conclave-deploy-"));
   onEnd(() => rm(directory, { recursive: true, force: true }));
   return directory;
+}
+
+/** The manifest of a cluster that was created from `statefulset.yaml`. */
+async function renderStatefulSet(): Promise<string> {
+  const args = [
+    "template",
+    "conclave",
+    pathOf("chart"),
+    "--values",
+    pathOf("statefulset.values.yaml"),
+  ];
+  const { code, stdout, stderr } = await runCommand(helm.path, args);
+  expect(code, stderr).toBe(0);
+  const file = join(await temporaryDirectory(onTestFinished), "statefulset.yaml");
+  await writeFile(file, stdout);
+  return file;
 }
 
 test.skipIf(!systemdAnalyze.present)("systemd accepts the unit", async () => {
@@ -42,22 +64,28 @@ describe.skipIf(!kubectl.present)(`kubectl${missingOf([kubectl])}`, () => {
     return JSON.parse(stdout);
   };
 
-  test.each([pathOf("statefulset.yaml"), pathOf("kubeadm-etcd.yaml"), workers])(
-    "knows every field of %s",
-    async (file) => {
-      const text = await readFile(file, "utf8");
-      const objects = parseAllDocuments(text).map((document) => document.toJS());
-      const running = objects.filter(({ kind }) => kind === "StatefulSet" || kind === "Pod");
-      expect(running).toHaveLength(1);
-      for (const object of running) {
-        expect(await readBack(object, ["image", "*=checked"])).toMatchObject(
-          JSON.parse(JSON.stringify(object).replaceAll(/"image":"[\w:]+"/g, '"image":"checked"')),
-        );
-      }
-      for (const service of objects.filter(({ kind }) => kind === "Service")) {
-        const { app } = service.spec.selector;
-        expect(await readBack(service, ["selector", `app=${app}`])).toMatchObject(service);
-      }
+  const expectKnownFields = async (file: string): Promise<void> => {
+    const text = await readFile(file, "utf8");
+    const objects = parseAllDocuments(text).map((document) => document.toJS());
+    const running = objects.filter(({ kind }) => kind === "StatefulSet" || kind === "Pod");
+    expect(running).toHaveLength(1);
+    for (const object of running) {
+      expect(await readBack(object, ["image", "*=checked"])).toMatchObject(
+        JSON.parse(JSON.stringify(object).replaceAll(/"image":"[\w:]+"/g, '"image":"checked"')),
+      );
+    }
+    for (const service of objects.filter(({ kind }) => kind === "Service")) {
+      const { app } = service.spec.selector;
+      expect(await readBack(service, ["selector", `app=${app}`])).toMatchObject(service);
+    }
+  };
+
+  test.each([pathOf("kubeadm-etcd.yaml"), workers])("knows every field of %s", expectKnownFields);
+
+  test.skipIf(!helm.present)(
+    `knows every field of the plain StatefulSet${missingOf([helm])}`,
+    async () => {
+      await expectKnownFields(await renderStatefulSet());
     },
   );
 });
@@ -118,10 +146,16 @@ describe.skipIf(missing !== null)(`the image${missing === null ? "" : ` (${missi
     await launch({ job: name, program, image, directory: place });
   };
 
-  test(
-    "runs the three pods of the StatefulSet, which pass their probes and rejoin after losing their volumes",
+  test("has conclave on its PATH, for the commands that add the first user", async () => {
+    const PATH = image.env.PATH!.replace(/^\/opt/, `${image.root}/opt`);
+    const env = { PATH: `${PATH}:${dirname(process.execPath)}` };
+    expect(await runCommand("sh", ["-c", "conclave version"], { env })).toMatchObject({ code: 0 });
+  });
+
+  test.skipIf(!helm.present)(
+    `runs the three pods of the StatefulSet, which pass their probes and rejoin after losing their volumes${missingOf([helm])}`,
     async () => {
-      await job("pods", pathOf("statefulset.yaml"));
+      await job("pods", await renderStatefulSet());
     },
     JOB_TIMEOUT_MS,
   );

@@ -1,4 +1,5 @@
-# The values from which statefulset.yaml is generated. They keep the addresses, volumes and behavior of its earlier versions.
+# Only for a cluster that was created from the statefulset.yaml of 2.0.0 or earlier. These values keep its addresses and volumes.
+# It has no TLS, users or backups: every pod can read and write all keys, and it starts empty if all volumes are lost.
 image: { repository: conclave, tag: local }
 # A Job cannot be applied again with another image, and many users may not create Roles.
 setupJob: false

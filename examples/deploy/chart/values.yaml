@@ -96,6 +96,9 @@ backups:
 monitoring:
   enabled: false
   labels: {}
+  # A Secret with the keys `username` and `password`, with which Prometheus signs in. The metrics name only the services that this user may read.
+  # The metrics port has no TLS, so do not use a user that may write.
+  credentialsSecret: ""
 
 # Further flags of `conclave serve`.
 extraArgs: []

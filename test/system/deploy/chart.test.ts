@@ -146,9 +146,10 @@ describe.skipIf(!helm.present)(`the chart${missingOf([helm])}`, { timeout: TIMEO
     ]);
   });
 
-  test("the plain manifest has no immutable Job, and needs no permission to create Roles", () => {
-    const documents = parseAllDocuments(readFileSync(join(DEPLOY, "statefulset.yaml"), "utf8"));
-    expect(new Set(documents.map((document) => document.get("kind")))).toEqual(
+  test("statefulset.values.yaml yields no immutable Job, and needs no permission to create Roles", async () => {
+    const values = `--values=${join(DEPLOY, "statefulset.values.yaml")}`;
+    const { all } = await rendered("replicas=3", "conclave", values);
+    expect(new Set(all.map(({ kind }) => kind))).toEqual(
       new Set(["ConfigMap", "NetworkPolicy", "PodDisruptionBudget", "Service", "StatefulSet"]),
     );
   });
@@ -227,6 +228,17 @@ describe.skipIf(!helm.present)(`the chart${missingOf([helm])}`, { timeout: TIMEO
       );
     },
   );
+
+  test("its ServiceMonitor signs in only with a Secret", async () => {
+    const basicAuthWith = async (values: string) =>
+      (await rendered(`monitoring.enabled=true${values}`)).of("ServiceMonitor")[0].spec.endpoints[0]
+        .basicAuth;
+    expect(await basicAuthWith("")).toBeUndefined();
+    expect(await basicAuthWith(",monitoring.credentialsSecret=scraper")).toEqual({
+      username: { name: "scraper", key: "username" },
+      password: { name: "scraper", key: "password" },
+    });
+  });
 
   test.skipIf(!promtool.present)(
     `has every alert, for the job of its ServiceMonitor${missingOf([promtool])}`,

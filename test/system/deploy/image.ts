@@ -32,6 +32,5 @@ export function linkedImage(root: string): Image {
   if (isAbsolute(rclone.path) && rclone.present)
     copyFileSync(rclone.path, join(root, dirname(entryPoint[0]), "rclone"));
   const env = Object.fromEntries(variables.map((variable) => variable.split("=")));
-  const PATH = `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:${dirname(entryPoint[0])}`;
-  return { root, entryPoint, workingDirectory, env: { PATH, ...env } };
+  return { root, entryPoint, workingDirectory, env };
 }

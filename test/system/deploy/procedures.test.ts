@@ -806,13 +806,14 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     await settled(3);
     await put("greeting", "hello");
     const founders = await memberIds();
-    await follow("Without Helm");
+    await follow("A cluster from statefulset.yaml");
     await settled(3);
     expect(await memberIds()).toEqual(founders);
     await run("kubectl scale statefulset conclave --replicas=4");
     await survivesRestartAndLoss(4);
     expect(await read("greeting")).toBe("hello");
-    await removeAll("kubectl delete -f examples/deploy/statefulset.yaml");
+    const values = "--values examples/deploy/statefulset.values.yaml";
+    await removeAll(`helm template conclave examples/deploy/chart ${values} | kubectl delete -f -`);
   });
 
   test("the API server accepts the longest release name, with optional settings", async () => {

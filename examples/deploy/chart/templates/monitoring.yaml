@@ -13,6 +13,11 @@ spec:
     matchLabels: { app: {{ $name }}, app.kubernetes.io/component: members }
   endpoints:
     - port: metrics
+      {{- with .Values.monitoring.credentialsSecret }}
+      basicAuth:
+        username: { name: {{ quote . }}, key: username }
+        password: { name: {{ quote . }}, key: password }
+      {{- end }}
       relabelings:
         - { action: replace, targetLabel: job, replacement: {{ $job }} }
         # A pod's address changes at each start.
