@@ -17,6 +17,8 @@ export interface Upstream {
   readonly tls?: { readonly caFile: string; readonly name: string };
   /** Whether HAProxy tries another member if it cannot connect. nginx always does. */
   readonly redispatch?: boolean;
+  /** Whether the proxy sends `X-Forwarded-For`, as in the manual. The members then need users. */
+  readonly namesClient?: boolean;
 }
 
 /** Each keeps its default timeouts; those of HAProxy are from Debian's configuration. Neither ends the calls of a member that hangs. */
@@ -24,11 +26,12 @@ export const PROXIES = {
   nginx: {
     tool: nginx,
     args: (directory: string) => ["-e", "stderr", "-p", directory, "-c"],
-    configOf: (port: number, { endpoints, directory, tls }: Upstream) => `
+    configOf: (port: number, { endpoints, directory, tls, namesClient }: Upstream) => `
       daemon off; master_process off; pid ${directory}/nginx.pid; error_log stderr; events {}
       http {
         access_log off;
         ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${directory};`).join(" ")}
+        ${namesClient ? "grpc_set_header X-Forwarded-For $remote_addr;" : ""}
         upstream members { ${endpoints.map((endpoint) => `server ${endpoint};`).join(" ")} }
         ${tls ? `grpc_ssl_verify on; grpc_ssl_trusted_certificate ${tls.caFile}; grpc_ssl_name ${tls.name};` : ""}
         server { listen 127.0.0.1:${port} http2; location / { grpc_pass ${tls ? "grpcs" : "grpc"}://members; } }
@@ -37,7 +40,7 @@ export const PROXIES = {
   HAProxy: {
     tool: haproxy,
     args: () => ["-db", "-f"],
-    configOf: (port: number, { endpoints, tls, redispatch }: Upstream) => `
+    configOf: (port: number, { endpoints, tls, redispatch, namesClient }: Upstream) => `
       global
         maxconn 1000
       defaults
@@ -48,6 +51,7 @@ export const PROXIES = {
       listen members
         bind 127.0.0.1:${port} proto h2
         ${redispatch ? "option redispatch" : ""}
+        ${namesClient ? "option forwardfor" : ""}
         option httpchk GET /readyz
         default-server ${tls ? `ssl ca-file ${tls.caFile} verifyhost ${tls.name} alpn h2 check-alpn http/1.1` : "proto h2 check-proto h1"} check
         ${endpoints.map((endpoint, at) => `server m${at} ${endpoint}`).join("\n")}\n`,

@@ -41,6 +41,7 @@ export {
   processOfHeader,
   WANTS_PROCESS_HEADER,
 } from "./process-header.ts";
+export { NO_AUTHENTICATION } from "./protected-mode-error.ts";
 export { quarantined } from "./quarantine-error.ts";
 export * from "./registration.ts";
 export * from "./server-trailer.ts";

@@ -114,3 +114,10 @@ export async function takeScreenshots(page: Page, name: string): Promise<void> {
   await page.emulateMedia({ colorScheme: "light" });
   await page.setViewportSize(WIDE);
 }
+
+/** Signs in as a user whose password is its name. */
+export async function signIn(page: Page, name: string): Promise<void> {
+  await page.getByRole("textbox", { name: "User" }).fill(name);
+  await page.getByLabel("Password").fill(name);
+  await page.getByRole("button", { name: "Sign in" }).click();
+}

@@ -46,7 +46,7 @@ async function countUpdatesOf(pairs: readonly Pair[]): Promise<number> {
   const { view: member, clock } = viewedMachine(store.machine);
   const pages = new Console({
     member,
-    refuses: () => false,
+    protectedMode: { refuses: () => false, reportRefusal: () => "" },
     callApi: () => expect.unreachable(),
     config: { listenClientUrls: [], listenClientHttpUrls: [], quotaBackendBytes: Infinity },
     version: "",

@@ -1,7 +1,7 @@
 // @module-tag console
 // @module-tag needs/processes
 
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -10,7 +10,7 @@ import { type Cut, CuttingProxy } from "../../support/cutting-proxy.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { RunningCommand, runCommand } from "../../support/run-command.ts";
 import { chromium, etcdctl, missingOf, nginx, openssl } from "../../support/tools.ts";
-import { browserOfSuite, openPage } from "./browser.ts";
+import { browserOfSuite, openPage, signIn } from "./browser.ts";
 import { startMember } from "./shop.ts";
 
 /** Allows for a busy machine. */
@@ -61,6 +61,28 @@ describe.skipIf(!chromium.present)(
         await page.getByRole("dialog").getByRole("button", { name: "Force release" }).click();
         await page.getByText("This lock is free").waitFor();
         await expect.poll(() => lock.signal.aborted).toBe(true);
+      },
+      TIMEOUT_MS,
+    );
+
+    test.skipIf(!nginx.present)(
+      `the manual's proxy gets the remedy from a member without users, and the console from one with users${missingOf([nginx])}`,
+      async () => {
+        const { url, client } = await startMember({ bcryptCost: 4 });
+        const manual = await readFile(
+          join(import.meta.dirname, "../../../docs/operate/console.md"),
+          "utf8",
+        );
+        const proxied = await startNginx(url, manual.match(/proxy_set_header .*;/g)!.join(" "));
+        const page = await openPage(browser(), `${proxied}/ui/keys`);
+        await page.getByText("conclave auth enable").waitFor();
+        await client.users.addRole("root");
+        await client.users.add("root", "root");
+        await client.users.grantRole("root", "root");
+        await client.users.enableAuth();
+        await page.reload();
+        await signIn(page, "root");
+        await page.getByText("Live from m1").waitFor();
       },
       TIMEOUT_MS,
     );

@@ -95,8 +95,25 @@ describe.skipIf(missing !== "")(`a member on a network address${missing}`, () =>
     expect((await remote("get", "key")).stderr).toContain(REMEDY);
   });
 
+  test("gives a remedy that works if it listens only on its own address", async () => {
+    const { network, url, serve, remote, local } = await twoHosts();
+    const first = await serve(`--listen-client-urls=${url}`);
+    const addRoot = ["user", "add", "root"];
+    const own = network.spawn("member", [...CONCLAVE, ...addRoot, `--endpoints=${url}`]);
+    const { stderr } = await own.result();
+    expect(stderr).not.toContain('the role "root"');
+    const [, loopback] = /add (\S+) to --listen-client-urls/.exec(stderr) ?? [];
+    await first[Symbol.asyncDispose]();
+
+    await serve(`--listen-client-urls=${url},${loopback}`);
+    const added = await local(...addRoot, `--endpoints=${loopback}`);
+    await local("auth", "enable", `--endpoints=${loopback}`);
+    const [, password] = /password:? +"?(\S+?)"?,?$/im.exec(added) ?? [];
+    expect(await remote(`--user=root:${password}`, "put", "a", "1")).toMatchObject({ code: 0 });
+  });
+
   test("serves clients with certificates, and requires them with --auto-tls too", async () => {
-    const { network, serve, remote, local } = await twoHosts("https");
+    const { network, serve, remote, local, statusOf } = await twoHosts("https");
     const file = (name: string): string => join(network.directory, "tls", name);
     await local("certs", file(""), "app");
     await serve("--auto-tls", `--trusted-ca-file=${file("ca.crt")}`);
@@ -104,6 +121,8 @@ describe.skipIf(missing !== "")(`a member on a network address${missing}`, () =>
     const certificate = [`--cert=${file("app.crt")}`, `--key=${file("app.key")}`];
     expect(await remote(...certificate, ...put)).toMatchObject({ code: 0 });
     expect(await remote(...put)).toMatchObject({ code: 1 });
+    const proxy = ["-k", "--cert", file("app.crt"), "--key", file("app.key")];
+    expect(await statusOf("/v3/text/keys/key", ...proxy, "-HX-Real-IP:192.0.2.1")).toBe("200");
   });
 
   test("opens its peer port and serves everyone only with --trust-network", async () => {
@@ -113,6 +132,29 @@ describe.skipIf(missing !== "")(`a member on a network address${missing}`, () =>
     expect([code, stdout + stderr]).toEqual([2, expect.stringContaining(REMEDY)]);
     await serve(peer, "--trust-network");
     expect(await remote("put", "key", "value")).toMatchObject({ code: 0 });
+  });
+
+  test("refuses peers on its default port until a member is added", async () => {
+    const { network, serve, local } = await twoHosts();
+    const first = await serve();
+    const peerUrl = "http://127.0.0.1:2480";
+    const joining = [
+      ...[...CONCLAVE, "serve", "--name=m2", "--log-outputs=stdout"],
+      `--data-dir=${join(network.directory, "m2")}`,
+      ...["--listen-client-urls=http://127.0.0.1:2479", `--listen-peer-urls=${peerUrl}`],
+      `--initial-cluster=default=http://127.0.0.1:2380,m2=${peerUrl}`,
+      "--initial-cluster-state=existing",
+    ];
+    const early = network.spawn("member", joining);
+    await first.waitForOutput(/refused a connection to the peer port.*member add/);
+    await early[Symbol.asyncDispose]();
+
+    await local("member", "add", "m2", `--peer-urls=${peerUrl}`);
+    await network.spawn("member", joining).waitForOutput(/ready to serve clients/);
+    await expect.poll(() => local("member", "list")).not.toMatch(/learner|true/);
+    await first[Symbol.asyncDispose]();
+    await serve();
+    await local("put", "key", "value");
   });
 
   test("is open and starts at revision 1 if it is invoked as etcd", async () => {

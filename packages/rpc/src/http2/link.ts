@@ -14,6 +14,8 @@ export interface PeerAddress {
   readonly certificateName: string | null;
   /** Whether the connection has no client certificate, and comes from an address beyond loopback. */
   readonly isStranger?: boolean;
+  /** Whether the client has a verified certificate, even if that names no user. */
+  readonly hasCertificate?: boolean;
 }
 
 /** The callbacks of a {@link ByteLink}. They are never called synchronously from one of its methods. */
@@ -151,6 +153,7 @@ export function peerOf(socket: Socket): PeerAddress {
   return {
     remoteAddress,
     isStranger: !isLocal && !hasCertificate,
+    hasCertificate,
     remotePort: socket.remotePort ?? 0,
     certificateName: isEncrypted(socket) ? verifiedCommonName(socket) : null,
   };

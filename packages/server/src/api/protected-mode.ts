@@ -1,7 +1,15 @@
 import { Status, type StatusCode } from "@conclave/base";
-import type { PeerAddress, ServerStream, StreamOpener, UnaryHandler } from "@conclave/rpc";
+import type {
+  Metadata,
+  PeerAddress,
+  ServerStream,
+  StreamOpener,
+  UnaryHandler,
+} from "@conclave/rpc";
 import type { UserDirectory } from "@conclave/state-machine";
-import type { EtcdError } from "@conclave/wire";
+import { type EtcdError, NO_AUTHENTICATION } from "@conclave/wire";
+import { isLoopback } from "../config/addresses.ts";
+import { type EndpointUrl, isUnixSocket } from "../config/values.ts";
 import type { CatchUp } from "../member/readiness/catch-up.ts";
 import type { Logger } from "../observe/logger.ts";
 import { failWith } from "./answers.ts";
@@ -9,17 +17,14 @@ import { IGNORING } from "./held-stream.ts";
 import type { Layer } from "./method-registry.ts";
 import type { MethodTraits } from "./method-table.ts";
 import { retryElsewhere } from "./move-client.ts";
+import { isForwarded, isStranger } from "./strangers.ts";
 
-const REMEDY =
-  "enable authentication from the member's machine, require client certificates, or start the member with --trust-network (ETCD_TRUST_NETWORK=true) if everyone who can reach it may read and delete all keys";
-
-const NOT_TRUSTED: EtcdError = {
-  code: Status.PERMISSION_DENIED,
-  message: `etcdserver: this member has no authentication, so it accepts calls only through loopback; ${REMEDY}`,
-};
+/** Each also accepts connections to 127.0.0.1. */
+const WILDCARD_HOSTS: readonly string[] = ["0.0.0.0", "::"];
 
 export interface ProtectedModeOptions {
   readonly trustNetwork: boolean;
+  readonly listenClientUrls: readonly EndpointUrl[];
   readonly users: Pick<UserDirectory, "isEnabled">;
   readonly catchUp: Pick<CatchUp, "isDone">;
   /** Rate-limited, because anyone can cause a message. */
@@ -34,13 +39,26 @@ type Call = Pick<ServerStream, "peer" | "metadata">;
  */
 export class ProtectedMode implements Layer {
   readonly #o: ProtectedModeOptions;
+  readonly #remedy: string;
 
   constructor(options: ProtectedModeOptions) {
     this.#o = options;
+    this.#remedy = remedyOf(options.listenClientUrls);
   }
 
-  refuses({ isStranger }: PeerAddress): boolean {
-    return isStranger === true && !this.#o.trustNetwork && !this.#o.users.isEnabled;
+  refuses(peer: PeerAddress, headers: Metadata): boolean {
+    return !this.#o.trustNetwork && !this.#o.users.isEnabled && isStranger(peer, headers);
+  }
+
+  /** Logs a request that is refused. @returns the reason and the remedy, for its caller */
+  reportRefusal(peer: PeerAddress, headers: Metadata): string {
+    const source = isForwarded(headers)
+      ? "that a proxy has forwarded"
+      : "from another machine or a network address";
+    this.#o.logger.warn(`refused a call ${source}; ${this.#remedy}`, {
+      address: peer.remoteAddress,
+    });
+    return `${NO_AUTHENTICATION}, so it refuses calls ${source}; ${this.#remedy}`;
   }
 
   /** @returns why an open stream must end, or null */
@@ -49,13 +67,11 @@ export class ProtectedMode implements Layer {
   }
 
   #refusalOf({ peer, metadata }: Call, { isCodeless }: MethodTraits): EtcdError | null {
-    if (!this.refuses(peer)) return null;
+    if (!this.refuses(peer, metadata)) return null;
     // The cluster may have users that this member does not know yet.
     if (!this.#o.catchUp.isDone) return retryElsewhere(metadata);
-    this.#o.logger.warn(`refused a call from another machine; ${REMEDY}`, {
-      address: peer.remoteAddress,
-    });
-    return isCodeless ? { ...NOT_TRUSTED, code: Status.UNKNOWN } : NOT_TRUSTED;
+    const message = `etcdserver: ${this.reportRefusal(peer, metadata)}`;
+    return { code: isCodeless ? Status.UNKNOWN : Status.PERMISSION_DENIED, message };
   }
 
   wrapUnary(next: UnaryHandler, method: MethodTraits): UnaryHandler {
@@ -79,4 +95,21 @@ export class ProtectedMode implements Layer {
   #isExempt({ isProbe }: MethodTraits): boolean {
     return isProbe || this.#o.trustNetwork;
   }
+}
+
+function remedyOf(listenClientUrls: readonly EndpointUrl[]): string {
+  const local = listenClientUrls.map(localUrlOf).find((url) => url !== null);
+  // Another member on the machine may have the default port.
+  const added = `http://127.0.0.1:${listenClientUrls[0]?.port || "PORT"}`;
+  const first = local === undefined ? `add ${added} to --listen-client-urls, and then ` : "";
+  const endpoint = `--endpoints ${local ?? added}`;
+  return `${first}run "conclave user add root" and "conclave auth enable" with ${endpoint} on the member's machine or in its container; or require client certificates with --trusted-ca-file; or start the member with --trust-network (ETCD_TRUST_NETWORK=true, or the option trustNetwork) if everyone who can reach it may read and delete all keys`;
+}
+
+/** The URL through which the member's own machine reaches a listener as a local caller, or null. */
+function localUrlOf(url: EndpointUrl): string | null {
+  if (isUnixSocket(url)) return url.text;
+  const host = WILDCARD_HOSTS.includes(url.host) ? "127.0.0.1" : url.host;
+  if (!isLoopback(host)) return null;
+  return `${url.scheme}://${host.includes(":") ? `[${host}]` : host}:${url.port || "PORT"}`;
 }

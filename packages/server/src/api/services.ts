@@ -63,6 +63,7 @@ export function registerServices(
   const { electionTimeoutMs, trustNetwork } = config;
   const protectedMode = new ProtectedMode({
     trustNetwork,
+    listenClientUrls: config.listenClientUrls,
     users: machine.users,
     catchUp,
     logger: rateLimited(logger, member.clock),

@@ -21,3 +21,9 @@ export const CHANGED: CallFailed = new CallFailed(
 export function invalid(problem: string): CallFailed {
   return new CallFailed(Status.INVALID_ARGUMENT, problem);
 }
+
+/** Turns an etcd error message into a sentence. */
+export function asSentence(message: string): string {
+  const text = message.replace(/^etcdserver: |^auth: /, "");
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`.replace(/\.\.$/, ".");
+}

@@ -2,6 +2,8 @@ import { assert, type ByteString, NO_BYTES, Status, utf8ByteString } from "@conc
 import type { Action, Sample, Update, Viewer, ViewName } from "@conclave/console";
 import type { DirectCall, DirectCaller, DirectRequest, Metadata, WebRequest } from "@conclave/rpc";
 import { Auth } from "@conclave/wire";
+import type { ProtectedMode } from "../api/protected-mode.ts";
+import { isStranger } from "../api/strangers.ts";
 import type { ServerConfig } from "../config/options.ts";
 import { isEncrypted } from "../config/values.ts";
 import { ask } from "../gateway/direct-client.ts";
@@ -13,6 +15,7 @@ import { SourceFailed } from "../reporting/boundary.ts";
 import type { OpenCall } from "../reporting/guard-calls.ts";
 import type { MemberView } from "../reporting/member-view.ts";
 import type { Report } from "../reporting/report.ts";
+import { asSentence } from "./action-call.ts";
 import { performAction } from "./actions.ts";
 import { answerAsset, SECURITY_HEADERS } from "./assets.ts";
 import { LeaseSearches } from "./feed/lease-searches.ts";
@@ -30,8 +33,7 @@ import { dependsOnFeedOnly, readersOfViews } from "./views.ts";
 export interface ConsoleOptions {
   /** Serves the requests of console users, so that the usual guards, permissions and audit log apply. */
   readonly callApi: (request: DirectRequest, caller: DirectCaller) => DirectCall;
-  /** Whether the member serves nothing to this caller, because nothing identifies it. */
-  readonly refuses: (peer: WebRequest["peer"]) => boolean;
+  readonly protectedMode: Pick<ProtectedMode, "refuses" | "reportRefusal">;
   readonly member: MemberView;
   readonly config: Pick<
     ServerConfig,
@@ -127,7 +129,7 @@ export class Console {
   #userOf({ headers, peer }: Pick<WebRequest, "headers" | "peer">): ConsoleUser {
     const { users } = this.#o.member;
     // A page that was open when authentication was disabled.
-    if (this.#o.refuses(peer)) throw new SignInNeeded();
+    if (this.#o.protectedMode.refuses(peer, headers)) throw new SignInNeeded();
     if (!users.isEnabled) return { name: NO_BYTES, user: null, hasSession: false };
     const signedIn = this.#sessions.userOf(headers);
     const name = signedIn ?? utf8ByteString(peer.certificateName ?? "");
@@ -137,8 +139,9 @@ export class Console {
   }
 
   /** Opens calls as the viewer, with the same permissions and audit records as any other request of that user. */
-  #openFor({ peer }: WebRequest, { user }: Viewer, report: Report): OpenCall {
-    const caller = { ...peer, certificateName: user ?? peer.certificateName };
+  #openFor({ peer, headers }: WebRequest, { user }: Viewer, report: Report): OpenCall {
+    const certificateName = user ?? peer.certificateName;
+    const caller = { ...peer, certificateName, isStranger: isStranger(peer, headers) };
     return this.#openAs({ metadata: NOTHING, peer: caller }, report);
   }
 
@@ -353,9 +356,3 @@ function metadataOf(name: string, value: string): Metadata {
 }
 
 const NOTHING: Metadata = new Map();
-
-/** Turns an etcd error message into a sentence. */
-function asSentence(message: string): string {
-  const text = message.replace(/^etcdserver: |^auth: /, "");
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`.replace(/\.\.$/, ".");
-}

@@ -14,7 +14,7 @@ function routerOf(load: Load, errors: string[] = []): ConsoleRouter {
     member: viewedMachine({ revision: 0, observeKeys() {} }).view,
     countRequests: () => 0,
     hostNames: [],
-    refuses: () => false,
+    protectedMode: { refuses: () => false, reportRefusal: () => "" },
     logger: { error: (message: string) => errors.push(message) },
   } as unknown as ConstructorParameters<typeof ConsoleRouter>[0];
   return new ConsoleRouter(options, load);

@@ -3,6 +3,7 @@ import { type BodyLimits, readWholeBody } from "../gateway/read-body.ts";
 import type { GuardedRequest } from "../http/guarded-request.ts";
 import { HostCheck, type HttpGateway, misdirectedText } from "../http/http-service.ts";
 import type { Logger } from "../observe/logger.ts";
+import { asSentence } from "./action-call.ts";
 import type { Console, ConsoleOptions } from "./console.ts";
 import { PermanentFeed } from "./feed/permanent-feed.ts";
 import { Samples } from "./feed/samples.ts";
@@ -15,9 +16,6 @@ const ROOT = "/ui/";
 
 /** An upgrade can replace the files of a running member. */
 const NOT_LOADED = "The console's files do not match the running release. Restart this member.\n";
-
-const NOT_TRUSTED =
-  "This member has no authentication, so it serves only its own machine. Enable authentication there, or start the member with --trust-network (ETCD_TRUST_NETWORK=true).\n";
 
 const FAILED = {
   status: 500,
@@ -62,8 +60,9 @@ export class ConsoleRouter implements HttpGateway {
 
   /** @returns false, without touching the request, if the path does not belong to the console */
   answer(request: GuardedRequest): boolean {
-    const { method, path } = request;
-    if (path === "/" && request.headers.get("accept")?.includes("text/html")) {
+    const { method, path, peer, headers } = request;
+    const { protectedMode } = this.#o;
+    if (path === "/" && headers.get("accept")?.includes("text/html")) {
       redirect(request);
       return true;
     }
@@ -74,8 +73,8 @@ export class ConsoleRouter implements HttpGateway {
     }
     if (!this.#hosts.allows(request.host)) {
       answerText(request, 421, misdirectedText(request.host ?? ""));
-    } else if (this.#o.refuses(request.peer)) {
-      answerText(request, 403, NOT_TRUSTED);
+    } else if (protectedMode.refuses(peer, headers)) {
+      answerText(request, 403, `${asSentence(protectedMode.reportRefusal(peer, headers))}\n`);
     } else if (method === "GET" || method === "HEAD") this.#forward(request, null);
     else {
       const onTooLarge = () => request.answer({ status: 413, headers: [], body: "" });

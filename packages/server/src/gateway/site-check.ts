@@ -52,7 +52,11 @@ export class SiteCheck {
     return [["access-control-allow-origin", origin], ...CORS_HEADERS];
   }
 
-  refusalOf({ method, host, headers }: WebRequest): SiteRefusal | null {
+  refusalOf({
+    method,
+    host,
+    headers,
+  }: Pick<WebRequest, "method" | "host" | "headers">): SiteRefusal | null {
     const origin = headers.get("origin");
     const isKnownHost = this.#hosts.allows(host);
     if (this.#isLimitedToHosts && !isKnownHost) return misdirected(host);

@@ -82,7 +82,9 @@ export interface HttpGateway {
   answer(request: GuardedRequest): boolean;
 }
 
-export interface EndpointRequest extends HttpQuery, Pick<WebRequest, "headers" | "peer"> {}
+export interface EndpointRequest
+  extends HttpQuery,
+    Pick<WebRequest, "method" | "host" | "headers" | "peer"> {}
 
 interface Endpoint {
   /** Whether any method is accepted, as for etcd's `/metrics`. Other endpoints require GET. */
@@ -281,7 +283,8 @@ export class HttpService {
       return textAnswer(405, "Method Not Allowed\n", { Allow: "GET" });
     }
     try {
-      return await endpoint.answer({ query: new URLSearchParams(query), signal, headers, peer });
+      const request = { query: new URLSearchParams(query), signal, method, host, headers, peer };
+      return await endpoint.answer(request);
     } catch (error) {
       this.#logger.error("an HTTP request failed with an internal error", {
         path,

@@ -12,6 +12,7 @@ import type { Member } from "../member/member.ts";
 import { MemberRemoved } from "../member/membership/own-membership.ts";
 import type { Logger } from "../observe/logger.ts";
 import { MetricsRegistry } from "../observe/metrics.ts";
+import { rateLimited } from "../observe/rate-limited.ts";
 import { peerDial } from "../peer/peer-channels.ts";
 import { Boundary } from "../reporting/boundary.ts";
 import { StateCorruption, textOf } from "../storage/disk/errors.ts";
@@ -19,6 +20,7 @@ import type { MemberProfile } from "../storage/member-profile.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
 import { registerCertificateMetrics } from "../tls/certificate-metrics.ts";
 import { type AssembledMember, assembleMember, type MemberHost } from "./assemble-member.ts";
+import { hasHadPeers, hasPeerSettings, NO_PEERS_EXPECTED } from "./closed-peer-port.ts";
 import { registerDiskMetrics } from "./disk-metrics.ts";
 import { Failure } from "./failure.ts";
 import { earlierRejection, storeRejection } from "./rejected-member.ts";
@@ -54,7 +56,7 @@ export async function startMember(
       await refuseOutdatedData(startup, assembled, profile.name);
     }
 
-    servePeers(listeners, assembled);
+    servePeers(startup, assembled, hasPeerSettings(options));
     await checkNoSecondCluster(config.storage, profile, "answering", services);
     const boundary = new Boundary(clock, logger);
     const metrics = new MetricsRegistry((error) => boundary.record("metrics", error));
@@ -113,10 +115,19 @@ async function refuseOutdatedData(
   });
 }
 
-function servePeers(listeners: Listeners, { peerServer }: AssembledMember): void {
-  for (const listener of listeners.peer) {
+function servePeers(
+  { parts, logger, clock }: Startup,
+  { peerServer, member }: AssembledMember,
+  expectsPeers: boolean,
+): void {
+  const refusals = rateLimited(logger, clock);
+  for (const listener of parts.listeners.peer) {
     listener.serve({
-      onHttp2: (socket, firstBytes) => peerServer.acceptSocket(socket, firstBytes),
+      onHttp2: (socket, firstBytes) => {
+        if (expectsPeers || hasHadPeers(member)) return peerServer.acceptSocket(socket, firstBytes);
+        refusals.warn(NO_PEERS_EXPECTED);
+        socket.destroy();
+      },
       onHttp1: (socket) => socket.destroy(),
     });
   }

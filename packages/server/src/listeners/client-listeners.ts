@@ -5,13 +5,19 @@ import type { ServerConfig } from "../config/options.ts";
 import { clusterVersionOf } from "../config/values.ts";
 import { ConsoleRouter } from "../console/router.ts";
 import { Gateway, jsonBytesMaxOf } from "../gateway/gateway.ts";
+import { SiteCheck } from "../gateway/site-check.ts";
 import { registerAdmissionMetrics } from "../http/admission-metrics.ts";
 import { registerCallMetrics } from "../http/call-metrics.ts";
 import { registerCapacityMetrics } from "../http/capacity-metrics.ts";
 import type { GuardedRequest } from "../http/guarded-request.ts";
 import { healthSourceOf, textAnswer } from "../http/health.ts";
 import { HttpCounts } from "../http/http-counts.ts";
-import { defaultHttpLimits, type EndpointRequest, HttpService } from "../http/http-service.ts";
+import {
+  defaultHttpLimits,
+  type EndpointRequest,
+  HostCheck,
+  HttpService,
+} from "../http/http-service.ts";
 import { registerMemberMetrics } from "../http/member-metrics.ts";
 import { registerUserMetrics } from "../http/user-metrics.ts";
 import type { Member } from "../member/member.ts";
@@ -97,7 +103,9 @@ export class ClientListeners {
     const audiences: AudienceOptions = {
       users: machine.users,
       callers: clientApi.services.callers,
-      refuses: (peer) => catchUp.lacksUsers || !machine.isLoaded || protectedMode.refuses(peer),
+      refuses: (peer, headers) =>
+        catchUp.lacksUsers || !machine.isLoaded || protectedMode.refuses(peer, headers),
+      sites: new SiteCheck(new HostCheck(hostNames), isLimitedToHosts, origins),
       logger: rateLimited(logger, clock),
     };
     const httpOptions = {
@@ -134,7 +142,7 @@ export class ClientListeners {
     });
     const page = new ConsoleRouter({
       member: view,
-      refuses: (peer) => protectedMode.refuses(peer),
+      protectedMode,
       callApi: (request, caller) => callDirectly(this.#api, request, caller),
       inputBudget: this.#api.inputBudget,
       countRequests: () =>

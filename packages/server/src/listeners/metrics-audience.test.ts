@@ -2,11 +2,14 @@
 // @module-tag http
 // @module-tag needs/node
 
+import { once } from "node:events";
+import { get, type IncomingMessage } from "node:http";
 import { Socket } from "node:net";
 import { connect } from "@conclave/client";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../../../../test/support/free-ports.ts";
 import { startServer } from "../lifecycle/server.ts";
+import { type Logger, silentLogger } from "../observe/logger.ts";
 import { IN_MEMORY } from "../testing/running-member.ts";
 
 test("the metrics name only the services and users that the caller may see", async () => {
@@ -68,3 +71,33 @@ test.each([false, true])(
     expect(text.includes("north")).toBe(trustNetwork);
   },
 );
+
+test("a possible web page of another site, and a forwarded request, see names only with credentials", async () => {
+  const warnings: string[] = [];
+  const warn = (message: string) => void warnings.push(message);
+  const logger: Logger = { ...silentLogger, warn, with: () => logger };
+  const server = await startServer({ ...IN_MEMORY, bcryptCost: 4 }, { logger });
+  onTestFinished(() => server.close());
+  const auth = { username: "root", password: "secret" };
+  await using client = await connect(server.clientUrls, { auth });
+  const { leaseId } = await client.leases.grant("5m");
+  await client.kv.put("north/pay/a:1", '{"Op":0,"Addr":"a:1"}', { leaseId });
+  const seesName = async (headers: Record<string, string>): Promise<boolean> => {
+    const request = get(`${server.clientUrls[0]}/metrics`, { headers, agent: false });
+    const [response] = (await once(request, "response")) as [IncomingMessage];
+    expect(response.statusCode).toBe(200);
+    return (await response.toArray()).join("").includes("north");
+  };
+  const page = { host: "page.example", "accept-encoding": "gzip" };
+  const forwarded = { "x-forwarded-for": "192.0.2.1" };
+  expect(await seesName({ ...page, host: "localhost" })).toBe(true);
+  expect([await seesName(page), await seesName(forwarded)]).toEqual([false, false]);
+  expect(warnings).toContainEqual(expect.stringContaining("--host-whitelist"));
+
+  await client.users.add("root", "secret");
+  await client.users.addRole("root");
+  await client.users.grantRole("root", "root");
+  await client.users.enableAuth();
+  const authorization = `Basic ${btoa("root:secret")}`;
+  expect(await seesName({ ...page, ...forwarded, authorization })).toBe(true);
+});

@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import { NO_BYTES, prefixEnd, utf8ByteString } from "@conclave/base";
-import type { PeerAddress } from "@conclave/rpc";
+import type { Metadata, PeerAddress } from "@conclave/rpc";
 import type { Callers } from "../auth/callers.ts";
+import type { SiteCheck } from "../gateway/site-check.ts";
 import type { EndpointRequest } from "../http/http-service.ts";
 import type { Logger } from "../observe/logger.ts";
 import { ANONYMOUS, type Audience } from "../observe/metrics.ts";
@@ -11,7 +12,8 @@ export interface AudienceOptions {
   readonly users: UsersView;
   readonly callers: Pick<Callers, "identify">;
   /** Whether the API would refuse this caller, or does not know the users yet. */
-  readonly refuses: (peer: PeerAddress) => boolean;
+  readonly refuses: (peer: PeerAddress, headers: Metadata) => boolean;
+  readonly sites: Pick<SiteCheck, "refusalOf">;
   /** Rate-limited, because anyone can cause a message. */
   readonly logger: Logger;
 }
@@ -21,9 +23,10 @@ export interface AudienceOptions {
  * fail the scrape, because the other metrics need none.
  */
 export async function audienceOf(
-  { users, callers, refuses, logger }: AudienceOptions,
-  { headers, peer, signal }: EndpointRequest,
+  { users, callers, refuses, sites, logger }: AudienceOptions,
+  request: EndpointRequest,
 ): Promise<Audience> {
+  const { headers, peer, signal } = request;
   const caller = { metadata: headers, peer, user: NO_BYTES, authRevision: 0 };
   if (users.isEnabled) {
     const timedOut = once(signal, "abort").then(() => ({ message: "timed out" }));
@@ -36,7 +39,10 @@ export async function audienceOf(
       return ANONYMOUS;
     }
   }
-  if (refuses(peer)) return ANONYMOUS;
+  if (refuses(peer, headers)) return ANONYMOUS;
+  // A page of another site has neither credentials nor a certificate, so those need no known host name.
+  const isIdentified = users.isEnabled || peer.hasCertificate === true;
+  if (!isIdentified && sites.refusalOf(request) !== null) return foreignAudience(request, logger);
   const { user } = caller;
   return {
     maySeeUser: (name) => name === user || users.refusalButRoot(user) === null,
@@ -46,4 +52,16 @@ export async function audienceOf(
       return users.refusal(user, (rights) => rights.mayWatch(range)) === null;
     },
   };
+}
+
+/** Prometheus cannot be told from a web page, so its operator learns when a name is withheld. */
+function foreignAudience({ host }: EndpointRequest, logger: Logger): Audience {
+  const withhold = (): boolean => {
+    logger.warn(
+      "/metrics names no user or service, because the request may come from a web page of another site; scrape an IP address, or a name in --advertise-client-urls or --host-whitelist",
+      { host },
+    );
+    return false;
+  };
+  return { maySeeUser: withhold, maySeeService: withhold };
 }

@@ -2,6 +2,7 @@
 // @module-tag needs/node
 
 import { Status } from "@conclave/base";
+import { NO_AUTHENTICATION } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { SDK_WORDING } from "../../support/errors/wording.ts";
@@ -64,4 +65,10 @@ test.each([
   const error = new ConclaveError("PERMISSION_DENIED", "not-applied", "permission denied");
   const { message } = explained(error, null, { ...CALL, request });
   expect(message).toContain(`permission denied to user "shop" ${told}`);
+});
+
+test("the refusal of a member without authentication gets no advice about users", () => {
+  const message = `etcdserver: ${NO_AUTHENTICATION}, so it refuses calls from another machine`;
+  const error = new ConclaveError("PERMISSION_DENIED", "not-applied", message);
+  expect(explained(error, null, CALL).message).toBe(message);
 });

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { lacksDigitalSignature } from "@conclave/rpc";
+import { NO_AUTHENTICATION } from "@conclave/wire";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import type { Wording } from "../../support/errors/wording.ts";
 import type { TlsOptions } from "./tls-files.ts";
@@ -45,6 +46,8 @@ function messageOf(
     case "UNAVAILABLE":
       return connectionText(message, call);
     case "PERMISSION_DENIED":
+      // No user or role would help, and the member has given the remedy.
+      if (message.includes(NO_AUTHENTICATION)) return message;
       return `${message}${deniedText(call)}; ${missingRight(call)}`;
     case "UNIMPLEMENTED":
       if (/unknown method/.test(message)) return `${message}; a newer server may support it`;

@@ -1,4 +1,5 @@
 import { escapedLines } from "@conclave/base";
+import { NO_AUTHENTICATION } from "@conclave/wire";
 import { recognizeCopies } from "./copies.ts";
 import { SDK_WORDING, type Wording } from "./wording.ts";
 
@@ -230,7 +231,7 @@ function refusalText(cause: unknown): string {
   if (code === "UNAVAILABLE" && message.includes("certificate")) return `; ${message}`;
   if (code !== "PERMISSION_DENIED" && code !== "UNAUTHENTICATED") return "";
   const remedy =
-    code === "PERMISSION_DENIED"
+    code === "PERMISSION_DENIED" && !message.includes(NO_AUTHENTICATION)
       ? "; its user needs write permission for every key attached to it"
       : "";
   return `; the server refused to renew the lease: ${message}${remedy}`;
