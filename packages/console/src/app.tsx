@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Confirm } from "./confirm.tsx";
-import { Dialogs, openDialog } from "./dialogs.tsx";
+import { Dialogs, openDialog, Success } from "./dialogs.tsx";
 import { exact, span } from "./format.ts";
 import { connection, failedViews, isSignInNeeded, latest } from "./live.ts";
 import { useNow } from "./now.ts";
@@ -12,9 +12,16 @@ import { SignIn } from "./sign-in.tsx";
 import { useSignal } from "./signal.ts";
 
 export function App() {
-  const isSignedOut = useSignal(isSignInNeeded);
+  return (
+    <>
+      {useSignal(isSignInNeeded) ? <SignIn /> : <Frame />}
+      <Dialogs />
+    </>
+  );
+}
+
+function Frame() {
   const { path } = usePlace();
-  if (isSignedOut) return <SignIn />;
   const Shown = pages.find((page) => page.path === path)?.Page ?? NotFound;
   return (
     <div class="frame">
@@ -33,7 +40,7 @@ export function App() {
         <Warning />
         <Shown />
       </div>
-      <Dialogs />
+      <Success />
     </div>
   );
 }
@@ -85,6 +92,7 @@ function Status() {
     stale: "Stale data",
     failed: "Error",
     lost: "Disconnected",
+    refused: "Refused",
   }[shown];
   return (
     <footer class="status">
@@ -125,6 +133,13 @@ function Warning() {
   const update = useSignal(latest);
   const hasFailed = useSignal(failedViews) > 0;
   const now = useNow();
+  if (at.state === "refused") {
+    return (
+      <div class="notice bad" role="alert">
+        {at.reason}
+      </div>
+    );
+  }
   if (at.state === "lost") {
     const isLong = Date.now() - at.sinceMs > 2_000;
     return isLong ? (

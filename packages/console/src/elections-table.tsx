@@ -1,5 +1,5 @@
 import { isSilent } from "./lease-left.tsx";
-import { Badge, CountCell, Who } from "./parts.tsx";
+import { Badge, CountCell, Who, WhoCell } from "./parts.tsx";
 import type { ElectionSummary } from "./protocol.ts";
 import { addressOf, Link } from "./route.tsx";
 import { Ending, SinceMoment } from "./terms.tsx";
@@ -23,7 +23,7 @@ export function ElectionsTable({ rows }: { readonly rows: readonly ElectionSumma
               <td class="name">
                 <Link to={addressOf("elections", { name })}>{name}</Link>
               </td>
-              <td class="wrap">
+              <WhoCell class="line">
                 {leader === null ? (
                   <Badge tone="bad">no leader</Badge>
                 ) : (
@@ -35,7 +35,7 @@ export function ElectionsTable({ rows }: { readonly rows: readonly ElectionSumma
                     <span class="muted">last term:</span> <Ending ending={result ?? ending} />
                   </>
                 )}
-              </td>
+              </WhoCell>
               <td data-name="since">
                 <SinceMoment moment={since} />
               </td>

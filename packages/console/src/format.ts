@@ -46,3 +46,8 @@ export function exact(ms: number, nowMs: number): string {
 export function plural(value: number, noun: string): string {
   return `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 }
+
+/** A fencing token as the SDK prints it. */
+export function fenceText(revision: number): string {
+  return String(revision).padStart(16, "0");
+}

@@ -15,7 +15,8 @@ const SAMPLES_MAX = 360;
 export type Connection =
   | { readonly state: "connecting" }
   | { readonly state: "live" }
-  | { readonly state: "lost"; readonly sinceMs: number };
+  | { readonly state: "lost"; readonly sinceMs: number }
+  | { readonly state: "refused"; readonly reason: string };
 
 export const connection = signal<Connection>({ state: "connecting" });
 /** The number of views on this page that the member has failed to compute. */
@@ -31,6 +32,20 @@ export function failureSetter(): (hasFailed: boolean) => void {
     if (hasFailed !== isCounted) failedViews.set(failedViews.get() + (hasFailed ? 1 : -1));
     isCounted = hasFailed;
   };
+}
+
+/** A stream hides the text of a refusal, as from a member that has restarted without its users. */
+async function findRefusal(): Promise<void> {
+  try {
+    const response = await fetch("/ui/", {
+      cache: "no-store",
+      signal: AbortSignal.timeout(RETRY_MS),
+    });
+    const reason = await response.text();
+    if (response.status === 403) connection.set({ state: "refused", reason });
+  } catch {
+    // The page already shows that it is disconnected.
+  }
 }
 
 /** Streams one view from the member while the page is visible. */
@@ -92,13 +107,20 @@ class Follower {
       this.#onUpdate(null);
       this.#retry = setTimeout(() => this.#open(), FAILURE_RETRY_MS);
     });
-    source.addEventListener("error", () => this.#lose());
+    source.addEventListener("error", () => {
+      // The browser has given up, so the member did respond.
+      if (source.readyState === EventSource.CLOSED) void findRefusal();
+      else if (connection.get().state === "refused") connection.set({ state: "connecting" });
+      this.#lose();
+    });
   }
 
   /** Reconnects explicitly, because a browser gives up permanently if a starting member refuses the request. */
   #lose(): void {
     this.#close();
-    if (connection.get().state !== "lost") connection.set({ state: "lost", sinceMs: Date.now() });
+    const { state } = connection.get();
+    if (state === "live" || state === "connecting")
+      connection.set({ state: "lost", sinceMs: Date.now() });
     this.#retry = setTimeout(() => this.#open(), RETRY_MS);
   }
 

@@ -4,6 +4,7 @@ import { Confirm } from "./confirm.tsx";
 import { openDialog } from "./dialogs.tsx";
 import { count, exact, span } from "./format.ts";
 import { useNow } from "./now.ts";
+import { useIsOffered } from "./permissions.ts";
 import type { Action, Owner } from "./protocol.ts";
 import { act } from "./request.ts";
 
@@ -100,15 +101,39 @@ export function Who({ owner }: { readonly owner: Owner | null }) {
   if (host === null && text === null) return <span class="muted">unknown process</span>;
   return (
     <span class="who">
-      {label !== null && <span>{label}</span>}
-      {label === null && text !== null && <span class="who-value mono">{text}</span>}
-      {host !== null && (
-        <span class={(label ?? text) === null ? "" : "muted"}>
-          {host}
-          {pid !== null && <span class="pid"> pid {pid}</span>}
+      {label !== null && (
+        <span class="who-value" title={label}>
+          {label}
         </span>
       )}
+      {label === null && text !== null && (
+        <span class="who-value mono" title={text}>
+          {text}
+        </span>
+      )}
+      {host !== null && (
+        <span class={(label ?? text) === null ? "host" : "host muted"} title={host}>
+          <bdi>{host}</bdi>
+        </span>
+      )}
+      {host !== null && pid !== null && <span class="pid"> pid {pid}</span>}
     </span>
+  );
+}
+
+interface WhoCellProps {
+  /** Shown before the content on narrow screens. */
+  readonly name?: string;
+  readonly class?: string;
+  readonly children: ComponentChildren;
+}
+
+/** A table cell for a {@link Who} and its badges. It shortens the names, so that the other columns stay in view. */
+export function WhoCell({ name, class: style = "", children }: WhoCellProps) {
+  return (
+    <td class={`process ${style}`} data-name={name}>
+      <span class="who">{children}</span>
+    </td>
   );
 }
 
@@ -186,10 +211,12 @@ interface ActProps {
   readonly isDangerous?: boolean;
 }
 
-/** A button that asks for confirmation, and shows the error if the action fails. */
+/** A button that asks for confirmation, and shows the result. It is omitted if the user lacks the permission. */
 export function Act({ label, title, children, action, isDangerous = false }: ActProps) {
+  if (!useIsOffered(action)) return null;
+  const run = () => act(action, `Done: ${title.replace(/\?$/, "")}`);
   const dialog = (
-    <Confirm title={title} label={label} isDangerous={isDangerous} run={() => act(action)}>
+    <Confirm title={title} label={label} isDangerous={isDangerous} run={run}>
       {children}
     </Confirm>
   );

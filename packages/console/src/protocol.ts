@@ -7,6 +7,14 @@
 export const INTERNAL_PREFIX: RegExp =
   /conclave\.(?:health|jobs|limits|queue|shards|transact|transfer)\//;
 
+/** The time that the member allows for an action. Milliseconds. */
+export const ACTION_MS = 15_000;
+
+/** At most `length` UTF-16 units of a text, without half a character at the end. */
+export function startOf(text: string, length: number): string {
+  return text.slice(0, length).replace(/\p{Surrogate}$/u, "");
+}
+
 /** The views that a page can follow, by their names in `/ui/api/live?view=…`. */
 export interface Views {
   /** Empty, for pages that need only the connection state and the user. */
@@ -60,6 +68,11 @@ export interface Viewer {
   readonly user: string | null;
   /** Whether the user can sign out. False for a user identified by a certificate. */
   readonly hasSession: boolean;
+  /**
+   * Ranges `[start, end)` that contain all keys that the user may write, with one character for each byte. Null: the user may do
+   * everything, also with members and alarms.
+   */
+  readonly writable: readonly (readonly [start: string, end: string])[] | null;
 }
 
 export interface Overview {
@@ -68,8 +81,10 @@ export interface Overview {
   readonly term: number;
   readonly members: readonly MemberStatus[];
   readonly alarms: readonly AlarmStatus[];
-  readonly keys: number;
-  readonly leases: number;
+  /** Null: the user may read too many separate ranges to count their keys. */
+  readonly keys: number | null;
+  /** Like the keys, only those that the user may see. Null: they are still being counted. */
+  readonly leases: number | null;
   readonly storeBytes: number;
   /** Null: there is no quota. */
   readonly quotaBytes: number | null;

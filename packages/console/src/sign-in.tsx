@@ -1,17 +1,18 @@
-import { useState } from "preact/hooks";
-import { isSignInNeeded } from "./live.ts";
+import { useEffect, useState } from "preact/hooks";
 import { signIn } from "./request.ts";
 
 export function SignIn() {
   const [error, setError] = useState<string | null>(null);
   const [isBusy, setIsBusy] = useState(false);
+  useEffect(() => {
+    document.title = "Sign in – Conclave";
+  }, []);
   const onSubmit = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
     setIsBusy(true);
     try {
       await signIn(String(form.get("name")), String(form.get("password")));
-      isSignInNeeded.set(false);
     } catch (problem) {
       setError((problem as Error).message);
       setIsBusy(false);

@@ -1,7 +1,7 @@
-import { exact, span } from "./format.ts";
+import { exact, fenceText, span } from "./format.ts";
 import { latest } from "./live.ts";
 import { useNow } from "./now.ts";
-import { Badge, Empty, Section, Since, Who } from "./parts.tsx";
+import { Badge, Empty, Section, Since, Who, WhoCell } from "./parts.tsx";
 import type { Moment, Outage, TermEnding, TermList, TermResult, TermRow } from "./protocol.ts";
 import { useSignal } from "./signal.ts";
 
@@ -78,7 +78,7 @@ export function Terms({ terms }: { readonly terms: TermList | null }) {
       {rows.length === 0 ? (
         <Empty title="No terms">Another member may have been running for longer.</Empty>
       ) : (
-        <div class="table">
+        <div class="table terms">
           <table>
             <thead>
               <tr>
@@ -95,7 +95,7 @@ export function Terms({ terms }: { readonly terms: TermList | null }) {
           </table>
           {unconfirmed.map(({ owner, fence, start, end }) => (
             <p key={fence} class="table-foot muted">
-              The standby <Who owner={owner} /> (fence {fence}) was next in line at{" "}
+              The standby <Who owner={owner} /> (fence {fenceText(fence)}) was next in line at{" "}
               {exact(start.ms, now)}, but is not known to have led:{" "}
               {end?.ending === "deleted"
                 ? "its key was withdrawn at once"
@@ -161,9 +161,9 @@ function Row({ row, axis }: { readonly row: TermRow; readonly axis: Axis }) {
   const tone = end !== null ? ENDINGS[end.result ?? end.ending].tone : isInDoubt ? "plain" : "good";
   return (
     <tr>
-      <td class="name">
+      <WhoCell class="name">
         <Who owner={owner} />
-      </td>
+      </WhoCell>
       <td data-name="start">
         <Time moment={start} />
       </td>
@@ -184,7 +184,7 @@ function Row({ row, axis }: { readonly row: TermRow; readonly axis: Axis }) {
           <Ending ending={end.result ?? end.ending} />
         )}
       </td>
-      <td class="number muted extra">{fence}</td>
+      <td class="number muted extra">{fenceText(fence)}</td>
       <td class="timeline">
         <span class="track" aria-hidden="true">
           <span class={`term ${tone}`} style={placeOn(axis, start.ms, endMs)} />

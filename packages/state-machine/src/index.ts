@@ -1,5 +1,6 @@
 export { WHOLE_CLUSTER } from "./alarms.ts";
 export { AuthChange, encodeAuthChange, encodeSignIn, type SignIn } from "./auth/auth-change.ts";
+export { AFTER_ALL_KEYS } from "./auth/key-ranges.ts";
 export { type Rights, ROOT_PERMISSION } from "./auth/rights.ts";
 export { RESOURCES, type Resource, type UserDirectory } from "./auth/user-directory.ts";
 export {

@@ -139,7 +139,8 @@ describe(`the console does only what its dialog showed${missingOf([chromium])}`,
     const sent = new Promise<Route>((resolve) => void page.route("**/api/act", resolve));
     await (await open(page, "Delete")).click();
     const request = await sent;
-    expect(await page.getByRole("button", { name: "Cancel" }).isDisabled()).toBe(true);
+    await page.getByRole("button", { name: "Close" }).waitFor();
+    expect(await page.getByRole("button", { name: "Cancel" }).count()).toBe(0);
     await request.continue();
     await closing(page);
   });

@@ -3,7 +3,7 @@ import { count } from "../format.ts";
 import { LeaseLeft, LeaseLink } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Badge, Empty, Fact, Page, Section, Waiting, Who } from "../parts.tsx";
+import { Badge, Empty, Fact, Page, Section, Waiting, Who, WhoCell } from "../parts.tsx";
 import type { BarrierDetail, BarrierRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Search } from "../search.tsx";
@@ -62,9 +62,9 @@ function List() {
                 <Link to={addressOf("barriers", { name: row.name })}>{row.name}</Link>
               </td>
               <td>{KINDS[row.kind]}</td>
-              <td class="line">
+              <WhoCell class="line">
                 <State row={row} />
-              </td>
+              </WhoCell>
             </>
           )}
         </LongTable>

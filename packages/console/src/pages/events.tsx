@@ -4,7 +4,7 @@ import { connection, FAILURE_RETRY_MS, failureSetter, latest, useLive } from "..
 import { NoAccess } from "../no-access.tsx";
 import { memberNow, useNow } from "../now.ts";
 import { Badge, Empty, Page } from "../parts.tsx";
-import { INTERNAL_PREFIX } from "../protocol.ts";
+import { INTERNAL_PREFIX, startOf } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { InternalToggle, Search } from "../search.tsx";
 
@@ -85,7 +85,7 @@ class Changes {
 
   #tell(kind: Change["kind"], told: { key: string; value?: string; revision: number }): void {
     const { key, value = "", revision } = told;
-    const shown = value.slice(0, PREVIEW_MAX);
+    const shown = startOf(value, PREVIEW_MAX);
     this.#id += 1;
     this.#onChange({ id: this.#id, kind, key, value: shown, revision, atMs: memberNow() });
   }

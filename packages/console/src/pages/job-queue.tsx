@@ -2,7 +2,18 @@ import { count } from "../format.ts";
 import { Pause } from "../job-actions.tsx";
 import { Until, useNamespace } from "../job-parts.tsx";
 import { useLive } from "../live.ts";
-import { Act, Badge, CountTotal, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
+import {
+  Act,
+  Badge,
+  CountTotal,
+  Empty,
+  Page,
+  Section,
+  Since,
+  Waiting,
+  Who,
+  WhoCell,
+} from "../parts.tsx";
 import type { DeadJob, JobQueueDetail, RunningJobRow, WaitingJob } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
 import { useParameter } from "../search.tsx";
@@ -187,13 +198,13 @@ function Running({ jobs, total }: RunningProps) {
               {jobs.map(({ id, worker, attempt, progress }) => (
                 <tr key={id}>
                   <td class="name">{id}</td>
-                  <td>
+                  <WhoCell>
                     {worker === null ? (
                       <Badge tone="bad">worker lost</Badge>
                     ) : (
                       <Who owner={worker} />
                     )}
-                  </td>
+                  </WhoCell>
                   <td class="number" data-name="attempt">
                     {attempt}
                   </td>

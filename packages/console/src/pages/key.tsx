@@ -82,7 +82,8 @@ function Detail({ view, base64, text }: DetailProps) {
               }}
               isDangerous
             >
-              Watchers are notified. Earlier values remain in the history until it is compacted.
+              Watchers are notified. The console cannot show or restore a deleted key, so first copy
+              any value that you need.
             </Act>
           </div>
         </div>

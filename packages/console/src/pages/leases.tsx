@@ -3,7 +3,18 @@ import { count, plural } from "../format.ts";
 import { LeaseLeft } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Act, ActionsHead, Badge, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
+import {
+  Act,
+  ActionsHead,
+  Badge,
+  Empty,
+  Page,
+  Section,
+  Since,
+  Waiting,
+  Who,
+  WhoCell,
+} from "../parts.tsx";
 import type { EndedLease, LeaseRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Search } from "../search.tsx";
@@ -100,10 +111,10 @@ function Row({ row: { lease, keys, examples, owner } }: { readonly row: LeaseRow
   return (
     <>
       <td class="name mono">{lease.id}</td>
-      <td class="line" data-name="owner">
+      <WhoCell class="line" name="owner">
         {lease.isTimed && <Badge tone="plain">timed</Badge>}{" "}
         {owner === null ? <span class="muted">unknown</span> : <Who owner={owner} />}
-      </td>
+      </WhoCell>
       <td>
         <LeaseLeft lease={lease} />
       </td>

@@ -2,7 +2,7 @@ import { Chart } from "../chart.tsx";
 import { bytes, count, plural, rate } from "../format.ts";
 import { useLive } from "../live.ts";
 import { MembersTable } from "../members-table.tsx";
-import { Act, Badge, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
+import { Act, Badge, Empty, Page, Section, Since, Waiting, Who, WhoCell } from "../parts.tsx";
 import type { AlarmStatus, Overview } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
 import { OverviewLists } from "./overview-lists.tsx";
@@ -104,10 +104,11 @@ function Totals({ view }: { readonly view: Overview }) {
       <Total name="Log sync, p99" scope="this member" {...measured(newest?.logWriteMs, " ms")} />
       <Total name="Locks held" value={locks === null ? "…" : count(locks.held)} />
       <Total name="Waiters" value={locks === null ? "…" : count(locks.waiting)} />
-      <Total name="Keys" value={count(keys)} />
-      <Total name="Leases" value={count(leases)} />
+      <Total name="Keys" value={keys === null ? "–" : count(keys)} />
+      <Total name="Leases" value={leases === null ? "…" : count(leases)} />
       <Total
         name="Store size"
+        scope="cluster"
         value={bytes(storeBytes)}
         unit={part === null || part < 0.01 ? "" : ` ${Math.round(part * 100)} %`}
         tone={part !== null && part > 0.8 ? "warning" : "plain"}
@@ -207,12 +208,12 @@ function LongestWaits({ locks }: Pick<Overview, "locks">) {
                   <td class="name">
                     <Link to={addressOf("locks", { name })}>{name}</Link>
                   </td>
-                  <td data-name="holder">
+                  <WhoCell name="holder">
                     {isTimed && <Badge tone="plain">timed</Badge>} <Who owner={holder} />
-                  </td>
-                  <td class="extra">
+                  </WhoCell>
+                  <WhoCell class="extra">
                     <Who owner={waiter} />
-                  </td>
+                  </WhoCell>
                   <td data-name="waiting" class={sinceMs === null ? "extra" : ""}>
                     {sinceMs === null ? <span class="muted">unknown</span> : <Since ms={sinceMs} />}
                   </td>

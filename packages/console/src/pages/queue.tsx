@@ -1,4 +1,4 @@
-import { count, span } from "../format.ts";
+import { count, fenceText, span } from "../format.ts";
 import { isSilent, LeaseLeft, LeaseLink } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
 import {
@@ -12,6 +12,7 @@ import {
   Since,
   Waiting,
   Who,
+  WhoCell,
 } from "../parts.tsx";
 import type { KeyLife, Owner, QueueEntry, QueueKind, TermList } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
@@ -133,7 +134,7 @@ function Holder({ entry, name, kind, terms }: HolderProps & { readonly terms: Te
         <Fact name="Lease ID">
           <LeaseLink id={lease.id} />
         </Fact>
-        <Fact name="Fence">{createRevision}</Fact>
+        <Fact name="Fence">{fenceText(createRevision)}</Fact>
         <Fact name="Key" isWide>
           <span class="mono">{key.text}</span>
         </Fact>
@@ -225,11 +226,11 @@ function Waiters({ held, entries, total, name, kind }: WaitersProps) {
                 ({ key, owner, sinceMs, lease, createRevision, permits, mode, priority }, at) => (
                   <tr key={`${key.base64} ${createRevision}`}>
                     <td class="number muted position">{at + 1}</td>
-                    <td class="beside">
+                    <WhoCell class="beside">
                       <Who owner={owner} />{" "}
                       {mode === "shared" && <Badge tone="plain">shared</Badge>}
                       {permits !== null && <Badge tone="plain">{`${permits} permits`}</Badge>}
-                    </td>
+                    </WhoCell>
                     {isLock ? (
                       <td data-name="waiting">
                         {sinceMs === null ? (

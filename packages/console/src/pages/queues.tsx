@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
 import { ElectionsTable } from "../elections-table.tsx";
-import { count, plural } from "../format.ts";
+import { count, fenceText, plural } from "../format.ts";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Badge, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
+import { Badge, Empty, Page, Section, Since, Waiting, Who, WhoCell } from "../parts.tsx";
 import type { QueueKind, QueueList, QueueRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Choice, InternalToggle, Search } from "../search.tsx";
@@ -139,11 +139,11 @@ function Row({ row, kind }: { readonly row: QueueRow; readonly kind: QueueKind }
       <td class="name">
         <Link to={addressOf(`${kind}s`, { name })}>{name}</Link>
       </td>
-      <td>
+      <WhoCell>
         {isTimed && <Badge tone="plain">timed</Badge>}{" "}
         {holder === null ? <Badge tone="warning">lock delay</Badge> : <Who owner={holder} />}
         {holders > 1 && <span class="muted"> and {count(holders - 1)} more</span>}
-      </td>
+      </WhoCell>
       {kind === "lock" && (
         <td data-name="requested" class={sinceMs === null ? "extra" : ""}>
           {sinceMs === null ? <span class="muted">unknown</span> : <Since ms={sinceMs} isPast />}
@@ -152,7 +152,7 @@ function Row({ row, kind }: { readonly row: QueueRow; readonly kind: QueueKind }
       <td class="number corner" data-name="waiters">
         {waiting === 0 ? <span class="muted">0</span> : count(waiting)}
       </td>
-      <td class="number muted extra">{fence}</td>
+      <td class="number muted extra">{fenceText(fence)}</td>
     </>
   );
 }

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { count, plural } from "../format.ts";
+import { count, fenceText, plural } from "../format.ts";
 import { useNamespace } from "../job-parts.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
@@ -14,6 +14,7 @@ import {
   Page,
   Waiting,
   Who,
+  WhoCell,
 } from "../parts.tsx";
 import type { ShardGroupRows, ShardRow, ShardWorkerRow } from "../protocol.ts";
 import { Link, usePlace } from "../route.tsx";
@@ -126,9 +127,9 @@ function Worker({ name, row }: Named & { readonly row: ShardWorkerRow }) {
       <td>
         <Badge tone={TONES[state]}>{state}</Badge>
       </td>
-      <td class="beside">
+      <WhoCell class="beside">
         <Who owner={process} />
-      </td>
+      </WhoCell>
       <CountCell name="shards" value={shards} />
       <td class="number" data-name="weight">
         {weight}
@@ -136,7 +137,7 @@ function Worker({ name, row }: Named & { readonly row: ShardWorkerRow }) {
       <td class="number" data-name="capacity">
         {capacity === null ? process && <span class="muted">unlimited</span> : count(capacity)}
       </td>
-      <td class="some line" title={shortfall ?? undefined}>
+      <td class="some shrinks line" title={shortfall ?? undefined}>
         {shortfall}
       </td>
       <td class="actions">
@@ -210,12 +211,12 @@ function Shard({ name, row }: Named & { readonly row: ShardRow }) {
           <Link to={addressWith({ name, list: "shards", worker })}>{worker}</Link>
         )}
       </td>
-      <td>{process && <Who owner={process} />}</td>
-      <td class="some line error" title={error ?? undefined}>
+      <WhoCell>{process && <Who owner={process} />}</WhoCell>
+      <td class="some shrinks line error" title={error ?? undefined}>
         {error}
       </td>
       <td class="number muted corner" data-name="fence">
-        {fence}
+        {fence !== null && fenceText(fence)}
       </td>
     </>
   );

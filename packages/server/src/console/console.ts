@@ -28,6 +28,7 @@ import type { TermRecorder } from "./feed/term-recorder.ts";
 import type { ViewContext } from "./feed/view-context.ts";
 import { LiveStream, SignInNeeded, UPDATE_INTERVAL_MS, type ViewUpdate } from "./live-stream.ts";
 import { Sessions } from "./sessions.ts";
+import { writableBy } from "./views/user-ranges.ts";
 import { dependsOnFeedOnly, readersOfViews } from "./views.ts";
 
 export interface ConsoleOptions {
@@ -66,7 +67,7 @@ const NO_LEADER =
   "This member has no leader, so it cannot confirm a sign-in. A majority of the members must be running and connected to each other. Check them with conclave status.";
 
 /** The user of a page. */
-interface ConsoleUser extends Viewer {
+interface ConsoleUser extends Omit<Viewer, "writable"> {
   /** Empty if authentication is disabled. */
   readonly name: ByteString;
 }
@@ -139,7 +140,7 @@ export class Console {
   }
 
   /** Opens calls as the viewer, with the same permissions and audit records as any other request of that user. */
-  #openFor({ peer, headers }: WebRequest, { user }: Viewer, report: Report): OpenCall {
+  #openFor({ peer, headers }: WebRequest, { user }: ConsoleUser, report: Report): OpenCall {
     const certificateName = user ?? peer.certificateName;
     const caller = { ...peer, certificateName, isStranger: isStranger(peer, headers) };
     return this.#openAs({ metadata: NOTHING, peer: caller }, report);
@@ -232,7 +233,7 @@ export class Console {
     const rest: Omit<Update<null>, "nowMs" | "revision" | "samples" | "view"> = {
       member: nameOf(member.id),
       leader: raft.leader === 0n ? null : nameOf(raft.leader),
-      viewer: { user, hasSession },
+      viewer: { user, hasSession, writable: writableBy(member.users, viewer.name) },
     };
     const { revision } = state;
     const head = (): string =>

@@ -68,10 +68,19 @@ const JOB_ACTIONS: JobActions = {
     }
   },
   "retry-dead": async ({ name, letters }, client) => {
-    if ((await client.queue(name).dead.retry(lettersOf(letters))) === 0) throw GONE;
+    const given = lettersOf(letters);
+    const retried = await client.queue(name).dead.retry(given);
+    if (retried === given.length) return;
+    const keys = new QueueKeys(name);
+    const pairs = await Promise.all(given.map(({ key }) => client.kv.get(keys.of(key))));
+    const staying = pairs.filter((pair) => pair !== null).length;
+    throw incomplete("retried", { given: given.length, done: retried, staying });
   },
   "delete-dead": async ({ name, letters }, client) => {
-    if ((await client.queue(name).dead.delete(lettersOf(letters))) === 0) throw GONE;
+    const given = lettersOf(letters);
+    const deleted = await client.queue(name).dead.delete(given);
+    if (deleted === given.length) return;
+    throw incomplete("deleted", { given: given.length, done: deleted, staying: 0 });
   },
 };
 
@@ -84,6 +93,21 @@ const BUSY = new CallFailed(
   Status.ABORTED,
   "nothing was changed: the job is still running; wait for it to finish",
 );
+
+/** The result of an action that has not affected all of its dead letters. */
+function incomplete(
+  verb: "retried" | "deleted",
+  { given, done, staying }: Readonly<Record<"given" | "done" | "staying", number>>,
+): CallFailed {
+  const gone = given - done - staying;
+  const sentences = [
+    done === 0 ? "nothing was changed" : `only ${done} of ${given} dead letters could be ${verb}`,
+    gone > 0 && `${gone} had already been retried or deleted`,
+    staying > 0 &&
+      `${staying} must stay, because a later job or dead letter has the same ID. Delete a letter that the later job replaces, or retry it when the ID is free: by default, an hour after that job has finished`,
+  ];
+  return new CallFailed(Status.ABORTED, sentences.filter(Boolean).join(". "));
+}
 
 export function isJobAction(action: Action): action is JobAction {
   return Object.hasOwn(JOB_ACTIONS, action?.kind);
@@ -111,5 +135,5 @@ function lettersOf(keys: unknown): readonly { readonly key: string }[] {
   // An action must not move any other key of the queue.
   const areLetters = isList && keys.every((key) => /^dead\/\d{15}\/[^/]+$/.test(String(key)));
   if (!areLetters) throw invalid(`expected 1 to ${LETTERS_MAX} dead letters`);
-  return keys.map((key) => ({ key: String(key) }));
+  return [...new Set(keys.map(String))].map((key) => ({ key }));
 }

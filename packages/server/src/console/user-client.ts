@@ -1,12 +1,10 @@
 import { Status, type StatusCode } from "@conclave/base";
 import { Client, clientSettings, systemRuntime } from "@conclave/client/internal";
+import { ACTION_MS } from "@conclave/console";
 import type { CallStatus, Metadata } from "@conclave/rpc";
 import type { MessageCodec, MethodDescriptor } from "@conclave/wire";
 import type { CallFailed } from "../gateway/errors.ts";
 import type { Ask } from "./action-call.ts";
-
-/** The timeout of an action. Milliseconds. */
-const ACTION_MS = 15_000;
 
 const NO_TRAILERS: Metadata = { get: () => undefined, entries: () => [].values() };
 

@@ -34,7 +34,15 @@ export type StateView = Pick<
 
 export type UsersView = Pick<
   UserDirectory,
-  "isEnabled" | "refusal" | "refusalButRoot" | "revision" | "role" | "since" | "user" | "userNames"
+  | "isEnabled"
+  | "refusal"
+  | "refusalButRoot"
+  | "revision"
+  | "rightsOf"
+  | "role"
+  | "since"
+  | "user"
+  | "userNames"
 >;
 
 export type AccountView = Readonly<Pick<Account, "limits" | "usage">>;

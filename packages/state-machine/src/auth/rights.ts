@@ -54,6 +54,10 @@ export class Rights {
     this.writable = unionOf(ranges.map(({ writable }) => writable));
   }
 
+  get readable(): KeySet {
+    return this.#read;
+  }
+
   mayRead({ key, rangeEnd }: RequestedRange): boolean {
     return this.#read.covers(key, rangeEnd);
   }

@@ -24,6 +24,13 @@ export function readLeases(context: ViewContext, query: URLSearchParams): LeaseL
   return { all: shownCount, ...page, rows, ended: endedLeases(context, searched) };
 }
 
+/** Null until the first search for the user is complete. */
+export function countShownLeases(context: ViewContext): number | null {
+  if (context.mayRead(EVERYTHING)) return context.member.state.leaseCount;
+  const { shownCount, isComplete } = findLeases(context, "");
+  return isComplete ? shownCount : null;
+}
+
 function findLeases(context: ViewContext, searched: string): FoundLeases {
   const showsAll = context.mayRead(EVERYTHING);
   if (showsAll && searched === "") {

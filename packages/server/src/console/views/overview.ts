@@ -4,6 +4,7 @@ import type { MemberView } from "../../reporting/member-view.ts";
 import type { Queue } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { JOB_QUEUES } from "./job-queues.ts";
+import { countShownLeases } from "./leases.ts";
 import { failuresIn } from "./listed.ts";
 import { ONCES } from "./onces.ts";
 import { ownerOfEntry, sinceMsOf } from "./owner.ts";
@@ -12,6 +13,7 @@ import { SCHEDULES } from "./schedules.ts";
 import { summarizeServices, unhealthyInstances } from "./services.ts";
 import { SHARD_GROUPS, summarizeShardGroups } from "./shards.ts";
 import { failingElections, summarizeElections } from "./terms.ts";
+import { countReadableKeys } from "./user-ranges.ts";
 
 /** Rows in the table of the longest waits. Count. */
 const LONGEST_MAX = 6;
@@ -31,8 +33,8 @@ export function readOverview(context: ViewContext): Overview {
     term: member.raft.term,
     members: statusOfMembers(member),
     alarms,
-    keys: state.keyCount,
-    leases: state.leaseCount,
+    keys: countReadableKeys(context),
+    leases: countShownLeases(context),
     storeBytes: state.sizeBytes,
     quotaBytes: Number.isFinite(quotaBytes) ? quotaBytes : null,
     newest: samples.newest,

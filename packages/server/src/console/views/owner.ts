@@ -1,5 +1,5 @@
 import { entryFacts, isDelay, type KeyValue, ownerOf } from "@conclave/client/internal";
-import type { Owner } from "@conclave/console";
+import { type Owner, startOf } from "@conclave/console";
 import type { Candidate } from "../feed/term-history.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 
@@ -13,7 +13,7 @@ export function ownerOfEntry(kv: Pick<KeyValue, "text">): Owner {
   const facts = isDelay(kv) ? null : entryFacts(kv);
   const owner = facts === null ? { host: null, pid: null, label: null } : ownerOf(facts);
   const isNamed = owner.host !== null && owner.pid !== null;
-  return { ...owner, text: isNamed || kv.text === "" ? null : kv.text.slice(0, TEXT_MAX) };
+  return { ...owner, text: isNamed || kv.text === "" ? null : startOf(kv.text, TEXT_MAX) };
 }
 
 /** The owner of a term that may have ended. As for a current candidate, a process in its value takes precedence. */

@@ -9,6 +9,7 @@ import {
   type ShardWorkerRow,
   type Summary,
   shortfallText,
+  startOf,
 } from "@conclave/console";
 import { type Listing, nameOfPart } from "../feed/name-feed.ts";
 import { applyKey } from "../feed/shard-feed.ts";
@@ -103,7 +104,7 @@ export function readShards(context: ViewContext, query: URLSearchParams): ShardG
     const failures = new Map(
       status.failing.map(({ id, worker, error = "" }) => [
         id,
-        { worker, error: error.slice(0, ERROR_MAX) },
+        { worker, error: startOf(error, ERROR_MAX) },
       ]),
     );
     const ids =
