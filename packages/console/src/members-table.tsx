@@ -38,13 +38,13 @@ export function MembersTable({ members, isDetailed = false }: MembersTableProps)
               <td>
                 <MemberState member={member} problem={problem} />
               </td>
-              <td class="mono">
+              <td class="mono urls">
                 {member.clientUrls.map((url) => (
                   <ClientUrl key={url} url={url} isHere={member.isHere} />
                 ))}
               </td>
               {isDetailed && (
-                <td class="mono" data-name="peer URLs">
+                <td class="mono urls" data-name="peer URLs">
                   {member.peerUrls.join(", ")}
                 </td>
               )}

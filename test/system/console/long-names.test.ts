@@ -65,6 +65,28 @@ describe(`the console with long text${missingOf([chromium])}`, SUITE, () => {
     }
   });
 
+  test("the tables of members and instances fit the addresses of pods", async () => {
+    const domain = "conclave-members.billing-production.svc.cluster.local";
+    const { url, client } = await startMember({
+      advertiseClientUrls: [`https://conclave-0.${domain}:2379`],
+      initialAdvertisePeerUrls: [`http://conclave-0.${domain}:2380`],
+    });
+    await client.services.register("billing", {
+      addr: `${HOST}.${domain}:8080`,
+      zone: "europe-west3-a",
+    });
+    const page = await openPage(browser(), `${url}/ui/`);
+    for (const [path, part] of [
+      ["members", ".url"],
+      ["services?name=billing", "td .bar"],
+    ] as const) {
+      await page.goto(`${url}/ui/${path}`);
+      await page.locator(part).waitFor();
+      await takeScreenshots(page, `pods-${path.split("?")[0]}`);
+      expect(await hiddenParts(page), path).toEqual([]);
+    }
+  });
+
   test("a preview ends with a whole character", async () => {
     const { url, client } = await startMember();
     await client.kv.put("greeting", "こんにちは".repeat(20));

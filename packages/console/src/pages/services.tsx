@@ -125,14 +125,14 @@ function Row({ instance }: { readonly instance: Instance }) {
   const { address, zone, weight, lease, key, problem } = instance;
   return (
     <>
-      <td class="name mono">
+      <td class="name shrinks address mono" title={address}>
         <Link to={addressOf("services", { key: key.base64 })}>{address}</Link>
       </td>
       <td>
         <InstanceState instance={instance} />{" "}
         {problem?.sinceMs != null && <Since ms={problem.sinceMs} isShort />}
       </td>
-      <td class="some extra" title={problem?.reason}>
+      <td class="some shrinks extra" title={problem?.reason}>
         {problem?.reason}
       </td>
       <td data-name="zone">{zone ?? <span class="muted">none</span>}</td>
