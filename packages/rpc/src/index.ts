@@ -51,6 +51,7 @@ export {
   type SniffOptions,
   sniff,
 } from "./server/sniff.ts";
+export { FORWARDING_HEADERS, isForwarded, isStranger } from "./server/strangers.ts";
 export type { BodyReader, WebAnswer, WebHead, WebRequest } from "./server/web-call.ts";
 export { lacksDigitalSignature } from "./tls/key-usage.ts";
 export { type PemBlock, pemBlocksOf } from "./tls/pem.ts";

@@ -56,10 +56,12 @@ describe.skipIf(missing !== "")(`a member on a network address${missing}`, () =>
       ["get", "key"],
       ["del", "key"],
       ["watch", "key"],
+      ["locks"],
       ["user", "add", "root"],
     ]) {
       const { code, stderr } = await remote(...args);
       expect([args, code, stderr]).toEqual([args, 1, expect.stringContaining(REMEDY)]);
+      expect(stderr, "no other advice follows").toMatch(/delete all keys\n$/);
     }
     expect(await statusOf("/v3/kv/range", "-d", '{"key":"a2V5"}')).toBe("403");
     const closed = [

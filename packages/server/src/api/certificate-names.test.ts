@@ -8,17 +8,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Status } from "@conclave/base";
 import { createChannel } from "@conclave/rpc";
-import { Auth, KV, type MethodDescriptor, PermissionType } from "@conclave/wire";
+import { Auth, KV, type MethodDescriptor, PermissionType, Watch } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { ServerOptions } from "../config/options.ts";
 import { startServer } from "../lifecycle/server.ts";
 import { silentLogger } from "../observe/logger.ts";
-import { bytes, CallFailure, IN_MEMORY } from "../testing/running-member.ts";
+import { bytes, CallFailure, IN_MEMORY, text } from "../testing/running-member.ts";
 import {
   createAuthority,
   type IssuedCertificate,
   issueCertificate,
 } from "../tls/issue-certificate.ts";
+import { SIGN_IN_AGAIN } from "./continued-access.ts";
 
 /** A member that requires client certificates. */
 async function memberWithTls(options: ServerOptions = {}) {
@@ -63,7 +64,32 @@ async function memberWithTls(options: ServerOptions = {}) {
         });
       });
   };
-  return { warn, callerAs: async (commonName: string) => callerWith(await issue(commonName)) };
+  /** Watches a key with a new certificate, and collects the values and the status. */
+  const watchAs = async (commonName: string, watched: string): Promise<readonly string[]> => {
+    const { cert, key } = await issue(commonName);
+    const tls = { ca: authority.cert, cert, key };
+    const channel = createChannel({ endpoints: server.clientUrls, tls });
+    onTestFinished(() => channel.close());
+    const seen: string[] = [];
+    const onMessage = (message: Uint8Array): void => {
+      seen.push(
+        Watch.Watch.response
+          .decode(message)
+          .events.map(({ kv }) => text(kv!.value))
+          .join(),
+      );
+    };
+    channel
+      .stream(Watch.Watch.path, {}, { onMessage, onEnd: ({ message }) => void seen.push(message) })
+      .send(Watch.Watch.request.encode({ createRequest: { key: bytes(watched) } }));
+    await expect.poll(() => seen).toEqual([""]);
+    return seen;
+  };
+  return {
+    warn,
+    watchAs,
+    callerAs: async (commonName: string) => callerWith(await issue(commonName)),
+  };
 }
 
 // etcd: "Using TLS Common Name", of its guide to authentication.
@@ -107,4 +133,17 @@ test.each([
   await root(Auth.AuthEnable, {});
   const outcome = await root(KV.Put, { key: bytes("a") }).then(() => "OK", String);
   expect(outcome).toContain(isUser ? "OK" : "user name is empty");
+});
+
+test("when authentication is enabled, a watch continues only if its certificate names a user", async () => {
+  const { callerAs, watchAs } = await memberWithTls({ clientCertAuth: true });
+  const root = await callerAs("root");
+  await root(Auth.UserAdd, { name: "root", password: "root" });
+  await root(Auth.UserGrantRole, { user: "root", role: "root" });
+  const seen = [await watchAs("root", "a"), await watchAs("host-7", "a")];
+  await root(Auth.AuthEnable, {});
+  await root(KV.Put, { key: bytes("a"), value: bytes("later") });
+  await expect
+    .poll(() => seen.map((each) => each.slice(1)))
+    .toEqual([["later"], [SIGN_IN_AGAIN.message]]);
 });

@@ -1,10 +1,12 @@
 import { Status, type StatusCode } from "@conclave/base";
-import type {
-  Metadata,
-  PeerAddress,
-  ServerStream,
-  StreamOpener,
-  UnaryHandler,
+import {
+  isForwarded,
+  isStranger,
+  type Metadata,
+  type PeerAddress,
+  type ServerStream,
+  type StreamOpener,
+  type UnaryHandler,
 } from "@conclave/rpc";
 import type { UserDirectory } from "@conclave/state-machine";
 import { type EtcdError, NO_AUTHENTICATION } from "@conclave/wire";
@@ -17,7 +19,6 @@ import { IGNORING } from "./held-stream.ts";
 import type { Layer } from "./method-registry.ts";
 import type { MethodTraits } from "./method-table.ts";
 import { retryElsewhere } from "./move-client.ts";
-import { isForwarded, isStranger } from "./strangers.ts";
 
 /** Each also accepts connections to 127.0.0.1. */
 const WILDCARD_HOSTS: readonly string[] = ["0.0.0.0", "::"];

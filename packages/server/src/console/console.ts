@@ -1,9 +1,14 @@
 import { assert, type ByteString, NO_BYTES, Status, utf8ByteString } from "@conclave/base";
 import type { Action, Sample, Update, Viewer, ViewName } from "@conclave/console";
-import type { DirectCall, DirectCaller, DirectRequest, Metadata, WebRequest } from "@conclave/rpc";
+import {
+  type DirectCall,
+  type DirectCaller,
+  type DirectRequest,
+  isStranger,
+  type Metadata,
+  type WebRequest,
+} from "@conclave/rpc";
 import { Auth } from "@conclave/wire";
-import type { ProtectedMode } from "../api/protected-mode.ts";
-import { isStranger } from "../api/strangers.ts";
 import type { ServerConfig } from "../config/options.ts";
 import { isEncrypted } from "../config/values.ts";
 import { ask } from "../gateway/direct-client.ts";
@@ -34,7 +39,12 @@ import { dependsOnFeedOnly, readersOfViews } from "./views.ts";
 export interface ConsoleOptions {
   /** Serves the requests of console users, so that the usual guards, permissions and audit log apply. */
   readonly callApi: (request: DirectRequest, caller: DirectCaller) => DirectCall;
-  readonly protectedMode: Pick<ProtectedMode, "refuses" | "reportRefusal">;
+  readonly protectedMode: {
+    /** Whether the member serves nothing to this caller, because nothing identifies it. */
+    refuses(peer: WebRequest["peer"], headers: Metadata): boolean;
+    /** Logs a refusal. @returns its reason and its remedy */
+    reportRefusal(peer: WebRequest["peer"], headers: Metadata): string;
+  };
   readonly member: MemberView;
   readonly config: Pick<
     ServerConfig,

@@ -1,5 +1,4 @@
-import type { Metadata } from "@conclave/rpc";
-import { FORWARDING_HEADERS } from "../api/strangers.ts";
+import { FORWARDING_HEADERS, type Metadata } from "@conclave/rpc";
 
 const PREFIX = "grpc-metadata-";
 const UNPREFIXED: ReadonlySet<string> = new Set(["authorization", ...FORWARDING_HEADERS]);

@@ -1,5 +1,6 @@
 import { type Client, ConclaveError, type KeyValue } from "@conclave/client";
 import { Namespace } from "@conclave/client/internal";
+import { NO_AUTHENTICATION } from "@conclave/wire";
 
 /** Keys that are read at once. Count. */
 const PAGE_KEYS = 1_000;
@@ -24,6 +25,7 @@ export async function collect<T>(
   } catch (error) {
     if (prefix !== "" || !(error instanceof ConclaveError) || error.code !== "PERMISSION_DENIED")
       throw error;
+    if (error.message.includes(NO_AUTHENTICATION)) throw error;
     const message = `${error.message}; a complete list requires read access to all keys: give a name or --namespace`;
     throw new ConclaveError(error.code, error.outcome, message, { cause: error });
   }

@@ -1,4 +1,4 @@
-import { MARKER_PREFIX, OWN_PREFIX } from "@conclave/wire";
+import { MARKER_PREFIX, NO_AUTHENTICATION, OWN_PREFIX } from "@conclave/wire";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { type Comparison, compare } from "../../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../../etcd/kv/key-value.ts";
@@ -129,7 +129,8 @@ export async function commit(
 
 /** Adds to PERMISSION_DENIED that a commit also needs the SDK's own keys. */
 export function withOwnKeys(error: unknown): unknown {
-  if (!hasCode(error, "PERMISSION_DENIED")) return error;
+  if (!hasCode(error, "PERMISSION_DENIED") || error.message.includes(NO_AUTHENTICATION))
+    return error;
   const message = `${error.message}: a transaction also needs permission to read and write ${JSON.stringify(OWN_PREFIX)}, within the client's namespace`;
   return new ConclaveError(error.code, error.outcome, message, { cause: error });
 }

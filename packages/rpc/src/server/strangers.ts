@@ -1,4 +1,5 @@
-import type { Metadata, PeerAddress } from "@conclave/rpc";
+import type { Metadata } from "../http2/header-field.ts";
+import type { PeerAddress } from "../http2/link.ts";
 
 /** The headers with which a proxy names its client. The first is from RFC 7239. */
 export const FORWARDING_HEADERS: readonly string[] = ["forwarded", "x-forwarded-for", "x-real-ip"];
