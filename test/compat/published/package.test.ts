@@ -203,6 +203,7 @@ describe("a project that installed the tarball", { timeout }, () => {
     const frameworks = new Set([...imports.map(([, name]) => name!), ...peers]);
     frameworks.delete("conclave");
     for (const name of frameworks) await link(project, name, join(root, "test"));
+    await link(project, "@types/express", join(root, "test"));
     await link(project, "@types/node");
 
     await writeFile(join(guides, "scope.d.ts"), SCOPE);
