@@ -81,9 +81,3 @@ test.each([
   const found = sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path);
   expect(found.sort()).toEqual(only);
 });
-
-test("the adapters reach a client's internals only through AdapterContext", () => {
-  const adapters = sources.filter(({ path }) => path.startsWith("integrations/adapters/"));
-  const found = adapters.filter(({ code }) => /\.context\b|\bClientContext\b/.test(code));
-  expect(found.map(({ path }) => path)).toEqual(["integrations/adapters/adapter-context.ts"]);
-});

@@ -1,21 +1,10 @@
 /** A NestJS application as the host of a generated program. */
 import { deferred } from "@conclave/base";
-import { Client } from "@conclave/client";
+import type { Client } from "@conclave/client";
 import * as adapter from "@conclave/client/nestjs";
 import { Module } from "@nestjs/common";
 import * as nestCore from "@nestjs/core";
-import { loadSdk } from "../../compat/golden/released-sdk.ts";
-import { releaseIndex } from "../../support/releases.mjs";
 import { type Body, GRACE_MS, HOLDERS, type Holder, type Host } from "./deploy-hosts.ts";
-
-export type NestSdk = typeof adapter & { readonly Client: typeof Client };
-
-export function releasedNestSdk(release: string): NestSdk {
-  const file = releaseIndex.pathOf(release, "nestjs.cjs.gz");
-  return loadSdk(file, { "@nestjs/core": nestCore }) as unknown as NestSdk;
-}
-
-export const CURRENT_NEST_SDK: NestSdk = { ...adapter, Client };
 
 function decoratorOf(holder: Holder): MethodDecorator | null {
   if (holder === "schedule")

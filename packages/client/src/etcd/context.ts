@@ -1,6 +1,7 @@
 import { Lifecycle, waitAtMost } from "../lifecycle/lifecycle.ts";
 import { must } from "../support/arguments/arguments.ts";
 import { OperationLimit, pause } from "../support/async/abort.ts";
+import { RELEASE } from "../support/release.ts";
 import { isCertificateFailure, isOutage, retryAfter } from "../support/runtime/retry.ts";
 import { forUpkeep, type Runtime } from "../support/runtime/runtime.ts";
 import { Namespace } from "./kv/keys.ts";
@@ -22,6 +23,8 @@ import { WatchHub } from "./watch/watch-hub.ts";
 
 /** Everything that the recipes of one client share. All per-client state is reachable from here. */
 export class ClientContext {
+  /** Adapters of every release read it, so it keeps its name. */
+  readonly release: string = RELEASE;
   readonly runtime: Runtime;
   /**
    * For the loops that keep a hold. They continue while a callback outlasts the client, without

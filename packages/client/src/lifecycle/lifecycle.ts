@@ -87,7 +87,7 @@ export class Lifecycle {
     this.#waitOfUnknownWork = { ...this.#waitOfNewWork, endsAt: "refusing" };
   }
 
-  /** The signal of `finished`. Other versions of the SDK read it. */
+  /** The signal of `finished`. */
   get finished(): AbortSignal {
     return this.stages.signalOf("finished");
   }
@@ -159,7 +159,7 @@ export class Lifecycle {
   /** Opens the section of a callback or a job. A shutdown waits for the holder that runs it. */
   openCallback(work: Work | null, holder: Section): Section {
     holder.hasCallback = true;
-    if (holder.isEndless) this.onHoldOver(holder); // A spy has passed `request` through `acquire`.
+    if (holder.isEndless) this.onHoldOver(holder); // Web Locks acquires it first.
     holder.isEndless = false;
     return this.#open(holder.stages, work, true);
   }
@@ -183,7 +183,7 @@ export class Lifecycle {
     return await call; // Deadlock detection follows the async stack trace.
   }
 
-  /** The section of a hold, which may be a shard, or come from another client or SDK. */
+  /** The section of a hold, which may be a shard, or come from another client. */
   sectionOf(hold: Work & { readonly section?: Section }): Section {
     if (hold.section !== undefined && this.owns(hold.section)) return hold.section;
     const section = this.#otherSections.get(hold) ?? this.#open(this.stages, hold, false);

@@ -7,11 +7,6 @@ const { prototype } = AbortSignal;
 const abortedOf = Object.getOwnPropertyDescriptor(prototype, "aborted")!.get!;
 const reasonOf = Object.getOwnPropertyDescriptor(prototype, "reason")!.get!;
 
-const ownershipSignals = new WeakSet<AbortSignal>();
-
-/** Whether `signal` comes from an {@link OwnershipSignal}. */
-export const isOwnershipSignal = (signal: AbortSignal): boolean => ownershipSignals.has(signal);
-
 /** `fetch` leaves a listener until its request is collected. The name varies within Node 26. */
 const FETCH_LISTENERS: ReadonlySet<string> = new Set(["abort", "abortSignalFollowers"]);
 
@@ -83,7 +78,6 @@ export class OwnershipSignal implements Disposable {
     if (this.#controller !== null) return this.#controller.signal;
     this.#controller = new AbortController();
     const { signal } = this.#controller;
-    ownershipSignals.add(signal);
     const checked = (read: () => unknown) => (): unknown => {
       this.#check();
       if (this.#makeReason !== null) this.#wasAbortSeen = true;

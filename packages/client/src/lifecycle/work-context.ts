@@ -8,10 +8,6 @@ import { holderSignals, type JointSignal } from "../support/async/abort.ts";
 import type { Lifecycle, Wait } from "./lifecycle.ts";
 import type { Section, Work } from "./section.ts";
 
-/** What these functions use of a client's lifecycle. */
-export type TaskLifecycle = Pick<Lifecycle, "stages" | "owns" | "sectionOf" | "startWait"> &
-  Partial<Pick<Lifecycle, "onAcquired">>;
-
 interface TaskLock {
   readonly name: unknown;
   /** Null unless it has been granted after the start of the first period. */
@@ -37,7 +33,7 @@ export const isStartedBy = (section: Section): boolean =>
   enclosing.getStore()?.includes(section) === true;
 
 /** The running ones that belong to one client. */
-export function sectionsOfTask(lifecycle: TaskLifecycle): readonly Section[] {
+export function sectionsOfTask(lifecycle: Lifecycle): readonly Section[] {
   const sections = enclosingSections();
   return sections.length === 0 ? NONE : sections.filter((section) => lifecycle.owns(section));
 }
@@ -47,7 +43,7 @@ export function sectionsOfTask(lifecycle: TaskLifecycle): readonly Section[] {
  * `within`, and to the hold whose `lost` signal it has.
  */
 export function startTaskWait(
-  lifecycle: TaskLifecycle,
+  lifecycle: Lifecycle,
   signal: AbortSignal | undefined,
   within: readonly Work[] = [],
 ): Wait {
@@ -72,7 +68,7 @@ const locksOfTask = (): readonly TaskLock[] =>
  *   is starting another section
  */
 export function acquireForTask<Held>(
-  lifecycle: TaskLifecycle,
+  lifecycle: Lifecycle,
   name: unknown,
   acquire: () => Promise<Held>,
   sectionOf: (held: Held) => Section | undefined,
@@ -81,7 +77,7 @@ export function acquireForTask<Held>(
   const isNeeded = lifecycle.stages.hasGraceStarted || enclosingSections().length > 0;
   const onAcquired = (held: Held, isAnonymous: boolean): Held => {
     const section = sectionOf(held);
-    if (section !== undefined) lifecycle.onAcquired?.(section, isAnonymous);
+    if (section !== undefined) lifecycle.onAcquired(section, isAnonymous);
     return held;
   };
   if (!CAN_ENTER_CONTEXT || !isNeeded) return acquire().then((held) => onAcquired(held, true));
@@ -114,7 +110,7 @@ async function recordIfLate<Held>(
 }
 
 /** Makes a shutdown end a wait of the current task, which lasts as long as `limit`. */
-export function endWithShutdown(lifecycle: TaskLifecycle, limit: JointSignal): void {
+export function endWithShutdown(lifecycle: Lifecycle, limit: JointSignal): void {
   const { stages, endsAt, end } = startTaskWait(lifecycle, limit.signal);
   limit.stopWith(end);
   limit.alsoEndWith(stages.signalOf(endsAt));

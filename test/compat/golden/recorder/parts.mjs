@@ -4,23 +4,13 @@ import { rmSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
 import { build } from "esbuild";
 import { CommandFailed, root, run } from "../../../../scripts/commands.mjs";
-import { recordFencing, recordNestAdapter, recordRedlockAdapter, recordSdk } from "./sdk.mjs";
+import { recordFencing, recordRedlockAdapter, recordSdk } from "./sdk.mjs";
 
-export const PARTS = [
-  "alone",
-  "cluster",
-  "backups",
-  "offered",
-  "sdk",
-  "nestjs",
-  "redlock",
-  "fencing",
-];
+export const PARTS = ["alone", "cluster", "backups", "offered", "sdk", "redlock", "fencing"];
 
 /** @param {string} checkout @param {string} target the folder for the files @param {readonly string[]} parts */
 export async function recordParts(checkout, target, parts) {
   if (parts.includes("sdk")) await recordSdk(checkout, target);
-  if (parts.includes("nestjs")) await recordNestAdapter(checkout, target);
   if (parts.includes("redlock")) await recordRedlockAdapter(checkout, target);
   if (parts.includes("fencing")) await recordFencing(checkout, target);
 

@@ -16,19 +16,7 @@ export async function recordSdk(checkout, target) {
 }
 
 /**
- * Records the NestJS adapter in one file with its client, because the two share async context.
- * @param {string} checkout with its packages built
- * @param {string} target the folder of the release
- */
-export async function recordNestAdapter(checkout, target) {
-  const contents = 'export { Client } from "./index.js"; export * from "./nestjs.js";';
-  const stdin = { contents, resolveDir: join(checkout, "packages/client/dist") };
-  const supported = { "dynamic-import": false }; // The test passes Nest in through `require`.
-  writeFileSync(join(target, "nestjs.cjs.gz"), await bundle(checkout, { stdin, supported }));
-}
-
-/**
- * Records the Redlock adapter, to use it with the client of a later release.
+ * Records the Redlock adapter, as the baseline for the rates of a later one.
  * @param {string} checkout with its packages built
  * @param {string} target the folder of the release
  */

@@ -15,7 +15,6 @@ import type { ElectionOptions } from "../../recipes/elections/election.ts";
 import type { Term } from "../../recipes/elections/term.ts";
 import type { LockName, RequestOptions } from "../../recipes/locks/options.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
-import { contextOf } from "./adapter-context.ts";
 import { applicationOf } from "./nestjs-lifecycle.ts";
 import {
   type InjectedOptions,
@@ -116,7 +115,7 @@ function keepRunning(
   const stopping = new AbortController();
   const { signal } = stopping;
   const isFatal = (error: unknown): boolean => defectOf(error) !== null;
-  const working = supervise(contextOf(client), { signal, reporter, isFatal }, () =>
+  const working = supervise(client.context, { signal, reporter, isFatal }, () =>
     work(signal).then(() => "done"),
   );
   const stop = () => {

@@ -10,7 +10,6 @@ import { enclosingSections } from "../../lifecycle/work-context.ts";
 import { enclosingHolds } from "../../recipes/locks/task-holds.ts";
 import { checkOptions } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
-import { contextOf } from "./adapter-context.ts";
 import {
   type Application,
   type InjectedOptions,
@@ -18,6 +17,7 @@ import {
   type Started,
   startsOf,
 } from "./nestjs-methods.ts";
+import { checkSameRelease } from "./same-release.ts";
 
 /** Options of {@link ConclaveModule}: the endpoints and the options of `connect`, or a client. */
 export interface ConclaveModuleOptions extends ConnectOptions {
@@ -63,6 +63,7 @@ export async function connected(options: ConclaveModuleOptions): Promise<Client>
   if (client !== undefined) {
     // The options of `connect` have no effect on an existing client.
     checkOptions(withoutUndefined(options), { client: 0, grace: 0 });
+    checkSameRelease(client, "ConclaveModule");
     return client;
   }
   if (endpoints !== undefined) return connect(endpoints, more);
@@ -95,13 +96,13 @@ export class ClientLifecycle implements Application {
     this.#discovery = discovery;
     this.#graceMs = durationMs(options.grace ?? "10s", "grace");
     this.#graceLeftMs = this.#graceMs;
-    if (options.client === undefined) this.#part = contextOf(client)?.lifecycle?.openPart?.();
+    if (options.client === undefined) this.#part = client.context?.lifecycle.openPart();
     running.add(this);
   }
 
   adopt(hold?: Work): void {
     if (this.#part === undefined) return;
-    const { lifecycle } = contextOf(this.client);
+    const { lifecycle } = this.client.context;
     // A job is a callback under the lock of its run.
     const held = hold ?? enclosingHolds().at(-1);
     if (held !== undefined) lifecycle.sectionOf(held).stages = this.#part;
@@ -143,9 +144,9 @@ export class ClientLifecycle implements Application {
    * the decorated methods pass through the stages of a shutdown here.
    */
   async onModuleDestroy(): Promise<void> {
-    const { clock } = contextOf(this.client).runtime;
+    const { clock } = this.client.context.runtime;
     const deadlineMs = clock.nowMs() + this.#graceLeftMs;
-    const { lifecycle } = contextOf(this.client);
+    const { lifecycle } = this.client.context;
     const closesClient = this.#options.client === undefined;
     if (closesClient) lifecycle.startGracePeriod(this.#graceMs);
     const drained = closesClient && lifecycle.drain();

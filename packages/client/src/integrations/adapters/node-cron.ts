@@ -6,7 +6,7 @@ import { type Duration, durationMs } from "../../support/arguments/limits.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { isUncertain } from "../../support/runtime/retry.ts";
 import { originOf } from "../../support/runtime/runtime.ts";
-import { contextOf } from "./adapter-context.ts";
+import { checkSameRelease } from "./same-release.ts";
 
 /** Options of {@link nodeCronCoordinator}. */
 export interface NodeCronOptions {
@@ -44,6 +44,7 @@ type RunCoordinator = {
 export function nodeCronCoordinator(client: Client, options: NodeCronOptions = {}): RunCoordinator {
   checkSurplus(arguments, 2);
   checkOptions(options, { prefix: 0, keep: 0 } satisfies Rules<NodeCronOptions>);
+  checkSameRelease(client, "nodeCronCoordinator");
   const { prefix = "node-cron/", keep = "1h" } = options;
   const keepMs = durationMs(keep, "keep");
   return {
@@ -63,7 +64,7 @@ async function take(client: Client, key: string, leaseId: bigint): Promise<boole
     const taken = await client
       .txn()
       .if(compare({ key }).absent())
-      .then(op.put(key, `${originOf(contextOf(client).runtime).pid}`, { leaseId }))
+      .then(op.put(key, `${originOf(client.context.runtime).pid}`, { leaseId }))
       .commit();
     return taken.succeeded;
   } catch (error) {

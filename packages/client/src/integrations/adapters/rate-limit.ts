@@ -5,7 +5,7 @@ import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { isOutage } from "../../support/runtime/retry.ts";
-import { contextOf } from "./adapter-context.ts";
+import { checkSameRelease } from "./same-release.ts";
 
 /** Options of the stores, in addition to those of the framework's limiter. */
 export interface RateLimitStoreOptions extends Pick<LimiterOptions, "unavailable" | "timeout"> {
@@ -41,6 +41,7 @@ class LimitCounter {
   readonly #refusals = new Map<string, Refusals>();
 
   constructor(client: Client, name: string, options: RateLimitStoreOptions) {
+    checkSameRelease(client, "the rate limit store");
     this.#client = client;
     this.#name = name;
     this.#options = options;
@@ -82,7 +83,7 @@ class LimitCounter {
   }
 
   #now(): number {
-    return contextOf(this.#client).runtime.clock.nowMs();
+    return this.#client.context.runtime.clock.nowMs();
   }
 
   #limiter(rate: number, per: number): Limiter {

@@ -6,6 +6,7 @@
 
 import type { Timer } from "@conclave/base";
 import type { Client } from "../../client.ts";
+import type { ClientContext } from "../../etcd/context.ts";
 import { type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
@@ -28,7 +29,6 @@ import { FOREVER } from "../../support/arguments/limits.ts";
 import { JointSignal, onAbort } from "../../support/async/abort.ts";
 import { beginHold } from "../../support/observe/diagnostics.ts";
 import { originOf, wallNowMs } from "../../support/runtime/runtime.ts";
-import type { AdapterContext } from "./adapter-context.ts";
 import { redlockNameOf, redlockQueueOf } from "./redlock-names.ts";
 
 /** A lock has to fit into one transaction, and its waiter into one lock. Count. */
@@ -63,12 +63,12 @@ interface Guard extends Disposable {
 }
 
 export class RedlockStore {
-  readonly #context: AdapterContext;
+  readonly #context: ClientContext;
   readonly #tracked = new Map<number, Tracked>();
   /** The fences of the extensions in flight, and whether their lock has been released since. */
   readonly #extending = new Map<number, boolean>();
 
-  constructor(context: AdapterContext) {
+  constructor(context: ClientContext) {
     this.#context = context;
     onAbort(context.closed, () => {
       for (const fence of this.#tracked.keys()) this.#untrack(fence, "shutdown");
@@ -280,7 +280,7 @@ export class RedlockStore {
 const isFree = (name: string): Comparison => compare({ prefix: `${name}/` }).absent();
 
 function creation(
-  { runtime }: AdapterContext,
+  { runtime }: ClientContext,
   names: string[],
   leaseId: bigint,
   isFirst: boolean,

@@ -3,14 +3,15 @@ import { type Timer, withoutUndefined } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { fenceText } from "../../fencing/fence-token.ts";
 import { refuseLazy } from "../../lifecycle/lazy-results.ts";
+import type { Lifecycle } from "../../lifecycle/lifecycle.ts";
 import { OwnershipSignal } from "../../lifecycle/ownership-signal.ts";
 import { acquireForTask, endWithShutdown, runAsSection } from "../../lifecycle/work-context.ts";
 import { JointSignal, pause } from "../../support/async/abort.ts";
 import { LockLostError } from "../../support/errors/errors.ts";
 import { isKind } from "../../support/runtime/retry.ts";
-import { contextOf, type HolderLifecycle } from "./adapter-context.ts";
 import { defineHidden } from "./hidden-property.ts";
 import { namesOf, RedlockStore } from "./redlock-store.ts";
+import { checkSameRelease } from "./same-release.ts";
 
 /**
  * One of the resources is locked. As in redlock 5.
@@ -203,7 +204,7 @@ export class Redlock extends EventEmitter {
   /** The one client of this instance. */
   declare readonly clients: Set<Client>;
   readonly #client: Client;
-  readonly #lifecycle: HolderLifecycle;
+  readonly #lifecycle: Lifecycle;
   readonly #store: RedlockStore;
 
   constructor(clients: Client | Iterable<Client>, settings: SettingsInput = {}) {
@@ -214,14 +215,15 @@ export class Redlock extends EventEmitter {
         "Redlock must be instantiated with a client returned by connect() or createClient()",
       );
     }
+    checkSameRelease(client, "Redlock");
     if (others.length > 0) {
       throw new TypeError("Redlock takes one client: its cluster already provides the quorum");
     }
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
     defineHidden(this, "clients", new Set([client]));
     this.#client = client;
-    this.#lifecycle = contextOf(client).lifecycle;
-    this.#store = contextOf(client).singleton(RedlockStore);
+    this.#lifecycle = client.context.lifecycle;
+    this.#store = client.context.singleton(RedlockStore);
     const given = Object.entries(settings).filter(([, value]) => typeof value === "number");
     this.settings = { ...DEFAULTS, ...Object.fromEntries(given) };
   }
@@ -314,7 +316,7 @@ export class Redlock extends EventEmitter {
     }
     const names = namesOf(resources);
     const client = this.#client;
-    const { sessions } = contextOf(client);
+    const { sessions } = client.context;
     const fork = () => sessions.shared.forkSurviving(duration);
     let session = fork();
     try {
@@ -359,7 +361,7 @@ export class Redlock extends EventEmitter {
     create: (isFirst: boolean) => Promise<number | null>,
   ): Promise<{ fence: number; attempts: Attempts }> {
     const settings = { ...this.settings, ...withoutUndefined(given) };
-    const { runtime } = contextOf(this.#client);
+    const { runtime } = this.#client.context;
     const attempts: Promise<ExecutionStats>[] = [];
     const exhausted = new AbortController();
     using ending = new JointSignal(exhausted.signal);

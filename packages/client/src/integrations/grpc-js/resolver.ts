@@ -18,7 +18,7 @@ import { systemRuntime } from "../../host/system-runtime.ts";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { messageOf } from "../../support/errors/errors.ts";
-import { maybeContextOf } from "../adapters/adapter-context.ts";
+import { checkSameRelease, maybeContextOf } from "../adapters/same-release.ts";
 import { copiesOfGrpc } from "./grpc-copies.ts";
 import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./policy.ts";
 
@@ -204,6 +204,7 @@ class ServiceResolver implements experimental.Resolver {
  */
 export function registerGrpcResolver(client: Client, options: GrpcResolverOptions = {}): void {
   checkSurplus(arguments, 2);
+  checkSameRelease(client, "registerGrpcResolver");
   checkOptions(options, {
     scheme: 0,
     balance: 0,

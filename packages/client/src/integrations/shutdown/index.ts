@@ -10,6 +10,7 @@ import { checkOptions, must, type Rules } from "../../support/arguments/argument
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
 import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { warn } from "../../support/errors/warn.ts";
+import { checkSameRelease } from "../adapters/same-release.ts";
 import { closeTogether, holdersOf } from "./close-together.ts";
 import {
   delayListener,
@@ -129,6 +130,7 @@ export function closeOnSignals(
   const all: readonly Client[] = Array.isArray(clients) ? [...new Set(clients)] : [clients];
   const areClients = all.every((client) => typeof client?.close === "function");
   must(areClients, "clients", "a client or an array of clients", clients);
+  for (const client of all) checkSameRelease(client, "closeOnSignals");
   return listen(all, options, "onDrained");
 }
 

@@ -7,7 +7,7 @@ import { checkSurplus } from "../../support/arguments/surplus.ts";
 import { onAbort } from "../../support/async/abort.ts";
 import { LockLostError } from "../../support/errors/errors.ts";
 import { originOf } from "../../support/runtime/runtime.ts";
-import { contextOf } from "../adapters/adapter-context.ts";
+import { checkSameRelease } from "../adapters/same-release.ts";
 import { OwnRequests, type RequestSettings } from "./requests.ts";
 
 /** The mode of a lock, as in the Web Locks API. */
@@ -156,6 +156,7 @@ export interface WebLocksOptions {
 export function webLocks(client: Client, options: WebLocksOptions = {}): WebLockManager {
   checkSurplus(arguments, 2);
   checkOptions(options, { prefix: 0 } satisfies Rules<WebLocksOptions>);
+  checkSameRelease(client, "webLocks");
   const prefix = options.prefix ?? "web-locks/";
   const requests = requestsByClient.get(client) ?? new OwnRequests(client);
   requestsByClient.set(client, requests);
@@ -176,7 +177,7 @@ export function webLocks(client: Client, options: WebLocksOptions = {}): WebLock
       const infoOf = ({ name, mode, owner, leaseId }: QueuedLock) =>
         lockInfo(prefix, name, mode, owner?.host ? clientIdOf(owner) : leaseId.toString(16));
       const local = unlisted.map(({ name, settings }) =>
-        lockInfo(prefix, name, settings.mode, clientIdOf(originOf(contextOf(client).runtime))),
+        lockInfo(prefix, name, settings.mode, clientIdOf(originOf(client.context.runtime))),
       );
       return { held: held.map(infoOf), pending: [...pending.map(infoOf), ...local] };
     },

@@ -10,7 +10,7 @@ import type { Lock } from "../../recipes/locks/locks.ts";
 import type { LockQuery, QueuedLock } from "../../recipes/locks/query.ts";
 import { orAborted, pause } from "../../support/async/abort.ts";
 import { hasCode } from "../../support/errors/errors.ts";
-import { maybeContextOf } from "../adapters/adapter-context.ts";
+import { maybeContextOf } from "../adapters/same-release.ts";
 
 /** How often a query reads again for requests that are about to be granted, and the longest delay between its reads. */
 const REREADS_MAX = 20;

@@ -134,7 +134,7 @@ export class Locks {
     const options = (given ?? {}) as RequestOptions;
     if (typeof body !== "function" || options.reentrant)
       return this.#reenter(name, options, body as Body<Result>);
-    return this.runUnder(this.#acquireForBody(name, options), body as Body<Result>);
+    return this.runUnder(this.#acquire(name, options, REQUEST_RULES), body as Body<Result>);
   }
 
   /**
@@ -153,21 +153,14 @@ export class Locks {
     const refusal = rejectSurplus(arguments, 2, USE_REQUEST);
     if (refusal !== null) return refusal;
     const { lifecycle } = this.#context;
-    const rules = this.acquire === ownAcquire ? LOCK_RULES : REQUEST_RULES;
-    if (!this.#isOfProgram) return this.#acquire(name, options, rules);
-    return acquireForTask(lifecycle, name, () => this.#acquire(name, options, rules), sectionOf);
+    const acquire = () => this.#acquire(name, options, LOCK_RULES);
+    return this.#isOfProgram ? acquireForTask(lifecycle, name, acquire, sectionOf) : acquire();
   }
 
   /** {@link acquire} for the SDK's own coordination: see {@link Hold.markInternal}. @internal */
   acquireInternal(name: LockName, options: LockOptions): Promise<Lock> {
     const acquire = () => this.#acquire(name, options, LOCK_RULES, true);
     return acquireForTask(this.#context.lifecycle, name, acquire, sectionOf);
-  }
-
-  /** A spy or a wrapper on `acquire` also sees the calls of `request`, with their options. */
-  #acquireForBody(name: LockName, options: RequestOptions): Promise<Lock> {
-    if (this.acquire !== ownAcquire) return this.acquire(name, options);
-    return this.#acquire(name, options, REQUEST_RULES);
   }
 
   #acquire(
@@ -394,7 +387,7 @@ export class Locks {
       return refuseLazy(result, "lock", resolved.names.join(", "));
     }
     const run = (lock: Lock) => runOutermost(lock, resolved, body);
-    return await this.runUnder(this.#acquireForBody(name, options), run);
+    return await this.runUnder(this.#acquire(name, options, REQUEST_RULES), run);
   }
 
   async #acquireAfterWait(resolved: ResolvedLockOptions, limits: AcquisitionLimits): Promise<Lock> {
@@ -414,8 +407,6 @@ export class Locks {
     return acquisition.wait("lock", attempt) as Promise<Lock>;
   }
 }
-
-const ownAcquire = Locks.prototype.acquire;
 
 function throwIfLost(lock: Lock, outcome: Outcome): void {
   const loss = lock.loss(outcome);

@@ -19,12 +19,6 @@ import { drawLeaseId } from "../../support/runtime/runtime.ts";
 const LEASE_RETRIES = 3;
 const CLEANUP_WAIT_MS = 500;
 
-/** What these functions use of a client. */
-export interface KeysContext extends Pick<ClientContext, "runtime" | "closed" | "txn"> {
-  readonly transport: Pick<ClientContext["transport"], "call">;
-  readonly leases: Pick<ClientContext["leases"], "revoke">;
-}
-
 /** A write that is applied only if all its conditions are true. Requires: they are false once it has been applied. */
 export interface KeysWrite {
   readonly conditions: readonly Comparison[];
@@ -43,7 +37,7 @@ export interface Written {
 
 /** @returns the revision of the write; null if a condition was false */
 export async function putOnLease(
-  context: KeysContext,
+  context: ClientContext,
   { conditions, pairs, onUncertainRetry }: KeysWrite,
   leaseId: bigint,
   limits: CallLimits,
@@ -65,7 +59,7 @@ export async function putOnLease(
  * @returns null if a condition was false
  */
 export async function putOnNewLease(
-  context: KeysContext,
+  context: ClientContext,
   writeFor: (leaseId: bigint, validUntilMs: number) => KeysWrite,
   ttlMs: number,
   limits: CallLimits,
@@ -90,7 +84,7 @@ export async function putOnNewLease(
 
 /** Repeats `attempt` if the ID of its lease is in use, as after a lost response, or if the lease expires before the write arrives. */
 export function retryOnNewLease<Result>(
-  { runtime }: KeysContext,
+  { runtime }: ClientContext,
   { signal }: CallLimits,
   attempt: () => Promise<Result>,
 ): Promise<Result> {
@@ -105,7 +99,7 @@ export function retryOnNewLease<Result>(
  * @returns the new lease and the previous one; null if `find` returns no keys
  */
 export async function extendKeys(
-  context: KeysContext,
+  context: ClientContext,
   find: () => Promise<readonly KeyValue[]>,
   ttlMs: number,
   limits: CallLimits,
@@ -123,7 +117,7 @@ export async function extendKeys(
 
 /** Deletes the keys, unless they have been deleted and created again. */
 export async function deleteKeys(
-  context: KeysContext,
+  context: ClientContext,
   pairs: readonly KeyValue[],
   limits: CallLimits,
 ): Promise<void> {
@@ -137,7 +131,7 @@ function unchanged(field: `${"create" | "mod"}Revision`, pairs: readonly KeyValu
 
 /** Continues through outages, until the client is closed. Never rejects: the lease expires by itself. */
 export function revokeEventually(
-  { runtime, closed, leases }: KeysContext,
+  { runtime, closed, leases }: ClientContext,
   leaseId: bigint,
 ): Promise<void> {
   const plan = { signal: closed, delay: BACKGROUND_DELAY };
@@ -146,7 +140,7 @@ export function revokeEventually(
 
 /** Waits briefly for a cleanup, because the caller may close its client or be frozen next. In an outage, the cleanup continues in the background. */
 export async function awaitCleanup(
-  { runtime }: KeysContext,
+  { runtime }: ClientContext,
   cleanup: Promise<void>,
 ): Promise<void> {
   await waitAtMost(runtime.clock, CLEANUP_WAIT_MS, cleanup);

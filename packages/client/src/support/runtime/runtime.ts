@@ -75,8 +75,8 @@ export interface Runtime {
   readonly upkeep?: Upkeep;
   /**
    * Paces the requests of a burst. Default: `setImmediate`, which a simulation must replace,
-   * because it advances without iterations of the real event loop. The testing kit also passes it
-   * to clients of other releases, so it keeps its name. @internal
+   * because it advances without iterations of the real event loop. Tests also pass it to the
+   * clients of earlier releases, so it keeps its name. @internal
    */
   readonly atTurnEnd?: AtTurnEnd;
   /** How often watches ask for progress. A simulation shortens it to provoke races. @internal */
