@@ -83,18 +83,20 @@ async function writeDeclarations() {
   hideInternalMembers(join(root, ".cache/declarations"));
 }
 
-/** Loaded on demand, because it imports TypeScript, which may not be installed yet. */
+// Loaded on demand, because they import TypeScript and esbuild, which may not be installed yet.
 const declarationEditor = () => import("./after-install/published-declarations.mjs");
+const commonJs = () => import("./after-install/commonjs.ts");
 
 /** @param {string} name */
 async function finishDeclarations(name) {
   const { locateSiblings, restoreTypeExports } = await declarationEditor();
+  const { declareForCommonJs } = await commonJs();
   for (const [file, source] of Object.entries(builtEntries(name))) {
-    for (const extension of ["d.ts", "d.cts"]) {
-      const bundled = join(root, "packages", name, "dist", `${file}.${extension}`);
-      restoreTypeExports(join(root, "packages", source), bundled);
-      locateSiblings(bundled);
-    }
+    const dist = join(root, "packages", name, "dist");
+    const bundled = join(dist, `${file}.d.ts`);
+    restoreTypeExports(join(root, "packages", source), bundled);
+    locateSiblings(bundled);
+    declareForCommonJs(dist, file);
   }
 }
 
@@ -122,7 +124,7 @@ async function bundle(name, hasTypes, fingerprint) {
  * @param {string} name @param {string} dist
  */
 async function finish(name, dist) {
-  const bundled = ["esm", "cjs"].flatMap((format) => takeBundledFiles(dist, format));
+  const bundled = takeBundledFiles(dist);
   const files = readdirSync(dist).filter((file) => !file.endsWith(".map"));
   for (const file of files) {
     const text = readFileSync(join(dist, file), "utf8").replace(
@@ -131,6 +133,8 @@ async function finish(name, dist) {
     );
     writeFileSync(join(dist, file), text);
   }
+  const { translateToCommonJs } = await commonJs();
+  bundled.push(...(await translateToCommonJs(dist, Object.keys(builtEntries(name)))));
   // The console and the scripts of threads are bundled separately, so the metafiles omit these.
   const separate = name === "server" ? ["bcryptjs", "preact"] : [];
   const others = separate.map((library) => join(root, "node_modules", library));
@@ -141,13 +145,12 @@ async function finish(name, dist) {
 }
 
 /**
- * Reads and removes esbuild's metafile. The source maps would not do: on Windows, those of
- * CommonJS chunks name no sources.
- * @param {string} dist @param {string} format
+ * Reads and removes esbuild's metafile.
+ * @param {string} dist
  * @returns {string[]} the absolute paths of the files whose code is in the build
  */
-function takeBundledFiles(dist, format) {
-  const path = join(dist, `metafile-${format}.json`);
+function takeBundledFiles(dist) {
+  const path = join(dist, "metafile-esm.json");
   /** @type {import("esbuild").Metafile} */
   const { outputs } = readJson(path);
   rmSync(path);

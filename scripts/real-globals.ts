@@ -24,7 +24,6 @@ export const setInterval = real(timers, "setInterval");
 export const clearInterval = real(timers, "clearInterval");
 export const setImmediate = real(timers, "setImmediate");
 export const queueMicrotask = real(globals, "queueMicrotask");
-// No destructuring: the conversion to CommonJS would export undefined.
 export const performance = builtin("node:perf_hooks").performance;
 export const TextDecoder = builtin("node:util").TextDecoder;
 export const TextEncoder = builtin("node:util").TextEncoder;

@@ -1,6 +1,5 @@
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Plugin, transform } from "esbuild";
+import type { Plugin } from "esbuild";
 import type { Options } from "tsup";
 import { siblingPathOf } from "./entries.mjs";
 import { programStart } from "./program-start.ts";
@@ -11,45 +10,13 @@ import { packages, sources } from "./sources.mjs";
 /** The declaration files that build.mjs generates before it runs tsup. */
 const declarations = join(packages, "../.cache/declarations");
 
-/**
- * tsup converts chunks to CommonJS with Sucrase, which writes invalid code for a class that has both fields and `super(), …` in its
- * constructor, as jose's errors do. This plugin removes the field syntax first.
- */
-const joseWithoutClassFields: Plugin = {
-  name: "jose-without-class-fields",
-  setup({ onLoad }) {
-    onLoad({ filter: /node_modules[\\/]jose[\\/].*errors\.js$/ }, async ({ path }) => {
-      const supported = { "class-field": false, "class-static-field": false };
-      return { contents: (await transform(await readFile(path), { supported })).code };
-    });
-  },
-};
-
-/**
- * Sucrase also takes `this.#name = …`, and the initializer of a public field, for an assignment to
- * an export of that name, and then overwrites the export. A static field does no harm, because a
- * chunk assigns its exports at its end.
- */
-const OVERWRITTEN_EXPORT = /(?:#|__init\d*\(\) \{this\.)(\w+) *\S{0,3}= *exports\.\1\b/;
-
-const intactExports: NonNullable<Options["plugins"]>[number] = {
-  name: "intact-exports",
-  async buildEnd({ writtenFiles }) {
-    for (const { name: file } of writtenFiles.filter(({ name }) => name.endsWith(".cjs"))) {
-      const [, name] = OVERWRITTEN_EXPORT.exec(await readFile(file, "utf8")) ?? [];
-      if (name !== undefined)
-        throw new Error(`${file}: the field ${name} has the name of an export`);
-    }
-  },
-};
-
-function importedByPath(siblings: RegExp | undefined, extension: "js" | "cjs"): Plugin {
+function importedByPath(siblings: RegExp | undefined): Plugin {
   return {
     name: "imported-by-path",
     setup({ onResolve }) {
       if (siblings === undefined) return;
       onResolve({ filter: siblings }, ({ path }) => ({
-        path: siblingPathOf(path, extension),
+        path: siblingPathOf(path),
         external: true,
       }));
     },
@@ -65,26 +32,19 @@ export interface PublishedPackage {
   readonly siblings?: RegExp;
   /** Third-party packages that remain imports, besides its dependencies. */
   readonly external?: RegExp;
-  /** Dependencies that are ES modules only, which Jest's `require` cannot load. */
-  readonly bundledForRequire?: readonly string[];
   readonly inject?: string[];
 }
 
-/** Builds a published package as ES modules and CommonJS, with declarations for each entry. */
+/** Builds a published package as ES modules, with declarations for each entry. */
 export function published(options: PublishedPackage): Options[] {
-  const {
-    entries,
-    programs = {},
-    siblings,
-    external,
-    bundledForRequire = [],
-    inject = [],
-  } = options;
+  const { entries, programs = {}, siblings, external, inject = [] } = options;
   const isBundled = ([name]: readonly [string, string]) => siblings?.test(name) !== true;
   const bundled = sources.filter(isBundled);
   const sourceOf = (file: string) => join(packages, file);
   const declarationsOf = (file: string) => join(declarations, file.replace(/\.ts$/, ".d.ts"));
   const code: Options = {
+    entry: mapValues({ ...entries, ...programs }, sourceOf),
+    format: ["esm"],
     target: "node26",
     platform: "node",
     sourcemap: true,
@@ -96,7 +56,8 @@ export function published(options: PublishedPackage): Options[] {
     inject: [join(packages, "../scripts/real-globals.ts"), ...inject],
     external: external === undefined ? [] : [external],
     noExternal: bundled.map(([name]) => name),
-    plugins: [programStart, intactExports],
+    plugins: [programStart],
+    esbuildPlugins: [scriptModules, requiredBuiltins, importedByPath(siblings)],
     esbuildOptions(esbuild) {
       // The bundlers of applications read these files too, and not all of them parse `using`.
       esbuild.supported = { using: false };
@@ -105,7 +66,7 @@ export function published(options: PublishedPackage): Options[] {
   };
   const types: Options = {
     entry: mapValues(entries, sourceOf), // required by tsup, although no code is built
-    format: ["esm", "cjs"],
+    format: ["esm"],
     clean: false,
     external: siblings === undefined ? [] : [siblings],
     dts: {
@@ -116,24 +77,8 @@ export function published(options: PublishedPackage): Options[] {
       },
     },
   };
-  return [
-    {
-      ...code,
-      format: ["esm"],
-      entry: mapValues({ ...entries, ...programs }, sourceOf),
-      esbuildPlugins: [scriptModules, requiredBuiltins, importedByPath(siblings, "js")],
-    },
-    {
-      ...code,
-      format: ["cjs"],
-      define: { "import.meta.url": "__filename" }, // used only for `createRequire`, which accepts both
-      entry: mapValues(entries, sourceOf),
-      esbuildPlugins: [scriptModules, joseWithoutClassFields, importedByPath(siblings, "cjs")],
-      noExternal: [...bundled.map(([name]) => name), ...bundledForRequire],
-    },
-    // `npm start` does not need declarations.
-    ...(process.env.CONCLAVE_BUILD_TYPES === "0" ? [] : [types]),
-  ];
+  // `npm start` does not need declarations.
+  return process.env.CONCLAVE_BUILD_TYPES === "0" ? [code] : [code, types];
 }
 
 function mapValues(

@@ -78,10 +78,9 @@ export function restoreTypeExports(entry, bundle) {
  * @param {string} bundle
  */
 export function locateSiblings(bundle) {
-  const extension = bundle.endsWith(".d.cts") ? "cjs" : "js";
   const text = readFileSync(bundle, "utf8").replaceAll(
     /(?<=(?:from|import) ')@conclave[^']+/g,
-    (name) => siblingPathOf(name, extension),
+    (name) => siblingPathOf(name),
   );
   writeFileSync(bundle, text);
 }

@@ -7,9 +7,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readJson, root } from "../../../scripts/commands.mjs";
+import { root } from "../../../scripts/commands.mjs";
 import { PUBLISHED } from "../../../scripts/entries.mjs";
 import { apiReportOf } from "./api-report.ts";
+import { publicEntries } from "./project.ts";
 
 const isBuilt = PUBLISHED.every((name) =>
   existsSync(join(root, "packages", name, "dist/.built-types")),
@@ -18,12 +19,10 @@ const isBuilt = PUBLISHED.every((name) =>
 test.skipIf(!isBuilt)(
   "the published API equals its report (after npm run build)",
   async () => {
-    const { exports } = readJson(join(root, "package.json"));
-    const entries = Object.keys(exports)
-      .filter((entry) => !/\/(simulation|internal)$/.test(entry))
-      .map((entry): [string, string] => [`conclave${entry.slice(1)}`, exports[entry].import.types]);
     const remedy = "if the change is intended, run npm run api, and commit the report";
-    await expect(apiReportOf(new Map(entries)), remedy).toMatchFileSnapshot("api-report.txt");
+    await expect(apiReportOf(new Map(publicEntries())), remedy).toMatchFileSnapshot(
+      "api-report.txt",
+    );
   },
   60_000,
 );

@@ -106,9 +106,7 @@ describe.skipIf(!isBuilt)("the published declarations (after npm run build)", ()
   test("they compile, and a program can use the public members and no others", () => {
     const own = program
       .getSourceFiles()
-      .filter(
-        ({ fileName }) => !fileName.includes("/node_modules/") && !fileName.endsWith(".d.cts"),
-      );
+      .filter(({ fileName }) => !fileName.includes("/node_modules/"));
     const errors = own.flatMap((file) => program.getSemanticDiagnostics(file));
     expect(ts.formatDiagnostics(errors, ts.createCompilerHost({}))).toBe("");
   }, 60_000);

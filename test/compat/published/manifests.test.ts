@@ -3,6 +3,7 @@
 
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,7 +12,7 @@ import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { PUBLISHED } from "../../../scripts/entries.mjs";
+import { publicEntries } from "./project.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -35,15 +36,27 @@ describe("the package as it is published", { timeout: 120_000 }, () => {
     const files = packed[0].files.map(({ path }: { path: string }) => path);
     expect(files).toContain("LICENSE");
     const tarball = readFileSync(join(tarballs, packed[0].filename));
-    const analysis = await checkPackage(createPackageFromTarballData(new Uint8Array(tarball)));
+    const entrypoints = publicEntries().map(([name]) => `.${name.slice("conclave".length)}`);
+    const contents = createPackageFromTarballData(new Uint8Array(tarball));
+    const analysis = await checkPackage(contents, { entrypoints });
     if (analysis.types === false) throw new Error("the package has no types");
     expect(analysis.problems).toEqual([]);
   });
 });
 
-test("every entry point can be imported from the build, and from the root package", async () => {
-  const script = join(root, "scripts/entries.mjs");
-  expect(execFileSync(process.execPath, [script], { encoding: "utf8" })).toBe("");
+test("require and import give the same copy of every entry point, and no chunk is one", () => {
+  const names = publicEntries().map(([name]) => name);
+  const program = `
+    const load = async (name) => Object.entries(await import(name)).every(([key, value]) => require(name)[key] === value);
+    Promise.all(${JSON.stringify(names)}.map(load)).then((same) => console.log(same.join()));`;
+  const output = execFileSync(process.execPath, ["-e", program], { cwd: root, encoding: "utf8" });
+  expect(output.trim()).toBe(names.map(() => true).join());
+  const { resolve } = createRequire(join(root, "package.json"));
+  const files = readdirSync(join(root, "packages/client/dist")).filter((it) => it.endsWith(".js"));
+  const others = files
+    .map((file) => `conclave/client/${file.slice(0, -".js".length)}`)
+    .filter((name) => !names.includes(name));
+  for (const name of others) expect(() => resolve(name), name).toThrow(/not defined by "exports"/);
 });
 
 test.each(readdirSync(join(root, "packages")))("packages/%s cannot be published", (folder) => {
@@ -68,18 +81,6 @@ test("the root package lists the third-party packages that the server bundles", 
     ([name]) => !name.startsWith("@conclave/"),
   );
   expect(developmentOf(".")).toMatchObject(Object.fromEntries(bundled));
-});
-
-// tsup converts chunks to CommonJS with Sucrase, which takes `#name = …` for an assignment to the export `name`.
-test("no private field in a CommonJS chunk overwrites an export of the same name", () => {
-  const overwriting = PUBLISHED.flatMap((folder) => {
-    const dist = join(root, "packages", folder, "dist");
-    const chunks = readdirSync(dist).filter((name) => name.endsWith(".cjs"));
-    return chunks.flatMap(
-      (name) => readFileSync(join(dist, name), "utf8").match(/#\w+ = exports\.\w+/g) ?? [],
-    );
-  });
-  expect(overwriting).toEqual([]);
 });
 
 describe("the fencing entry of the SDK", () => {

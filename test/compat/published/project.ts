@@ -2,6 +2,7 @@ import { mkdtemp, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { root, run } from "../../../scripts/commands.mjs";
+import { builtEntries, PUBLISHED } from "../../../scripts/entries.mjs";
 import { packageManagerEnvironment } from "../../../scripts/install.mjs";
 
 /** Turns off the requests of npm that an installation does not need. */
@@ -36,4 +37,16 @@ export async function packRoot(folder: string): Promise<string> {
   await succeed(root, ["npm", "pack", "--ignore-scripts", "--pack-destination", folder]);
   const [tarball = ""] = await readdir(folder);
   return join(folder, tarball);
+}
+
+/** The names that users import, each with the path of its declarations. */
+export function publicEntries(): [name: string, types: string][] {
+  return PUBLISHED.flatMap((folder) =>
+    Object.keys(builtEntries(folder))
+      .filter((file) => file !== "simulation") // Only the testing kit imports it, by its path.
+      .map((file): [string, string] => [
+        file === "index" ? `conclave/${folder}` : `conclave/${folder}/${file}`,
+        `./packages/${folder}/dist/${file}.d.ts`,
+      ]),
+  );
 }

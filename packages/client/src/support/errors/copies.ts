@@ -1,6 +1,6 @@
 /**
- * Makes `instanceof` accept instances from another copy of the SDK, which a process has when it loads the SDK with both
- * `import` and `require`. Subclasses that are not listed keep the ordinary check.
+ * Makes `instanceof` accept instances from another copy of the SDK, as in a process with several bundles, or after a
+ * hot reload. Subclasses that are not listed keep the ordinary check.
  * @param classes by name: a bundler may rename the classes themselves
  */
 export function recognizeCopies(classes: Record<string, { readonly prototype: object }>): void {
