@@ -3,7 +3,7 @@
 // @module-tag needs/node
 
 /** Files that the recorded data directories lack. Their contents are literal, and later servers must keep reading them. */
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { startServer } from "@conclave/server";
@@ -56,15 +56,14 @@ test("a member contacts the peers in peers-to-check", async () => {
   );
 });
 
-test("a member whose directory has only the file rejected tries to join instead of forming a cluster", async () => {
+test("a member whose directory has only the file rejected forms a cluster, and removes the file", async () => {
   const dataDirectory = await mkdtemp(join(await dataPlace(), "newer-files-"));
   onTestFinished(() => rm(dataDirectory, { recursive: true, force: true }));
   await mkdir(join(dataDirectory, "member"));
   const text = '{"memberId":"8e9e05c52164694d","isRemoved":false}\ncrc32 2c1bc3af\n';
   await writeFile(join(dataDirectory, "member/rejected"), text);
-  await expect(startServer({ ...OPTIONS, dataDirectory })).rejects.toThrow(
-    "the cluster that this member joins",
-  );
+  await using _ = await startServer({ ...OPTIONS, dataDirectory });
+  expect(await readdir(join(dataDirectory, "member"))).not.toContain("rejected");
 });
 
 test("the parent of a restored member is read from a backup and from its identity file", async () => {

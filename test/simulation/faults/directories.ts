@@ -70,6 +70,19 @@ export const DIRECTORY_FAULTS = {
   },
 } as const satisfies Record<string, Fault>;
 
+/**
+ * A founder that has promised nothing yet starts again on an empty directory. Its peers accept it
+ * or, if one has voted meanwhile, reject it. members/founders.test.ts also erases those with data.
+ */
+export const recreatedFounder: Fault = (world, prng) => {
+  const member = world.drawUp(prng);
+  const raft = member?.node?.consensus.raft;
+  if (!member?.isFounder || raft?.term !== 0 || !world.mayRecreate(member)) return false;
+  member.crash();
+  member.recreate();
+  return true;
+};
+
 /** Erases a directory, or restores a copy, as soon as all other members can detect that. */
 function forgetWhenKnown(world: FaultWorld, member: SimulatedMember, copy: DiskCopy | null): void {
   if (!member.isUp || !isKnownToAll(world, member) || !world.mayRuin(member)) {

@@ -77,11 +77,12 @@ export function heal({ cluster, applications }: FaultWorld): void {
 
 /** How each of those outside of the core is left. */
 export function drawBroken(
-  { cluster, operator }: FaultWorld,
+  { cluster, operator, needsEveryMember }: FaultWorld,
   core: readonly SimulatedMember[],
   prng: Prng,
   isRolling: boolean,
 ): readonly { readonly member: SimulatedMember; readonly how: LeftBroken }[] {
+  if (needsEveryMember) return [];
   const names = (isRolling ? ["leftDown"] : Object.keys(LEFT_BROKEN)) as LeftBroken[];
   return (
     cluster.members

@@ -2,7 +2,7 @@ import { nextBelow, nextChance, type Prng } from "@conclave/base";
 import { FAILPOINTS } from "@conclave/testing/cluster";
 import { APPLICATION_FAULTS } from "./applications.ts";
 import { BURST_FAULTS } from "./bursts.ts";
-import { DIRECTORY_FAULTS } from "./directories.ts";
+import { DIRECTORY_FAULTS, recreatedFounder } from "./directories.ts";
 import { DISK_FAULTS } from "./disks.ts";
 import { MEETING_FAULTS } from "./meetings.ts";
 import { MEMBERSHIP_FAULTS } from "./memberships.ts";
@@ -50,6 +50,7 @@ export const FAULTS = {
   ...DIRECTORY_FAULTS,
   ...BURST_FAULTS,
   ...APPLICATION_FAULTS,
+  recreatedFounder,
   armFailpoint,
 } as const satisfies Record<string, Fault>;
 
@@ -62,6 +63,7 @@ const APPLICATIONS = Object.keys(APPLICATION_FAULTS) as FaultName[];
 const NAMES = (Object.keys(FAULTS) as FaultName[]).filter(
   (name) =>
     name !== "armFailpoint" &&
+    name !== "recreatedFounder" &&
     ![...CHANGES, ...DIRECTORIES, ...BURSTS, ...APPLICATIONS].includes(name),
 );
 
@@ -114,6 +116,10 @@ const BURSTS_SENT = [0, 0, 0, 0, 0, 0, 0, 1] as const;
 /** Faults of applications in a run. Counts. */
 const APPLICATIONS_STRUCK = [0, 3, 8, 20] as const;
 
+/** Founders that are to be recreated, and within which time after their start. Counts; milliseconds. */
+const FOUNDERS_RECREATED = [0, 0, 0, 3] as const;
+const FOUNDING_MS = 400;
+
 /** Which kinds a run knows is drawn first: few at a time find more than all at once (swarm testing). */
 export function drawPlan(prng: Prng, forMs: number): FaultPlan {
   const share = [0.15, 0.3, 0.6][nextBelow(prng, 3)] ?? 0.3;
@@ -143,6 +149,8 @@ export function drawPlan(prng: Prng, forMs: number): FaultPlan {
   faults.push(...drawSome(prng, forMs, DIRECTORIES, DIRECTORIES_RUINED));
   faults.push(...drawSome(prng, forMs, BURSTS, BURSTS_SENT));
   faults.push(...drawSome(prng, forMs, APPLICATIONS, APPLICATIONS_STRUCK));
+  const foundingMs = Math.min(forMs, FOUNDING_MS);
+  faults.push(...drawSome(prng, foundingMs, ["recreatedFounder"], FOUNDERS_RECREATED));
   return { ...plan, faults: faults.sort((a, b) => a.atMs - b.atMs) };
 }
 

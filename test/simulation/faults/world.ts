@@ -121,15 +121,30 @@ export class FaultWorld {
 
   /** Founders without data wait for all others, and so does the creation of the initial users. */
   get needsEveryMember(): boolean {
-    const { options, running, members } = this.cluster;
-    if (members.some(({ isFounder, wasReady }) => isFounder && !wasReady)) return true;
+    return this.#hasFounderWithoutData || this.#lacksUsers;
+  }
+
+  get #hasFounderWithoutData(): boolean {
+    return this.#present.some((each) => each.isFounder && !each.wasReady && !each.wasRecreated);
+  }
+
+  get #lacksUsers(): boolean {
+    const { options, running } = this.cluster;
     this.#hasUsers ||= running.some(({ node }) => node?.state.machine.users.isEnabled);
     return options.users !== undefined && !this.#hasUsers;
   }
 
   /** Asks for the right to damage a member's disk: never so many that the last durable copy of something might be lost. */
   mayRuin(member: SimulatedMember): boolean {
-    if (this.needsEveryMember) return false;
+    return !this.needsEveryMember && this.#maySpare(member);
+  }
+
+  /** Like {@link mayRuin}, for a founder that still answers the others afterwards. */
+  mayRecreate(member: SimulatedMember): boolean {
+    return !this.#lacksUsers && (member.wasRecreated || this.#maySpare(member));
+  }
+
+  #maySpare(member: SimulatedMember): boolean {
     if (this.#ruined.has(member) || !this.operator.canSpare(member, false)) return false;
     this.#ruined.add(member);
     return true;
@@ -148,7 +163,11 @@ export class FaultWorld {
   /** Also when the faults are over: a member may end late of what was done to it. */
   #startLater(member: SimulatedMember): void {
     const downMs = nextBelow(this.#prng, DOWN_MS_MAX);
-    this.cluster.clock.setTimer(downMs, () => startIfDown(member));
+    this.cluster.clock.setTimer(downMs, () => {
+      // As a supervisor does. Another founder may still be waiting for its approval.
+      if (member.wasRecreated && this.#hasFounderWithoutData) member.refusal = null;
+      startIfDown(member);
+    });
   }
 }
 

@@ -38,10 +38,7 @@ async function act(
     case "refuse":
       throw decision.error;
     case "join":
-      return joinCluster(
-        { ...config, initialMembers: decision.initialMembers },
-        { ...services, refused: services.refused ?? decision.refused },
-      );
+      return joinCluster({ ...config, initialMembers: decision.initialMembers }, services);
     // Opening the directory stores the result if there is no data, and otherwise compares its ids.
     case "found":
     case "resume":

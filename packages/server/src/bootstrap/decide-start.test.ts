@@ -29,12 +29,10 @@ const members = [..."abc"].map((name, at) => ({
 }));
 const founder = { clusterId, memberId, name: "a", members };
 const running = { clusterId, founders: members, members };
-const rejection = { memberId, isRemoved: false };
 
 const EMPTY = {
   kind: "no-data",
   initialMembers,
-  rejection: null,
   backups: null,
   running: null,
 } as const;
@@ -47,8 +45,6 @@ const IGNORED = /^resume: settings were ignored: they describe a different clust
 test.each<[situation: string, StartFacts, ServerOptions, outcome: RegExp]>([
   ["no data", EMPTY, {}, /^found$/],
   ["no data, in an existing cluster", EMPTY, EXISTING, /^join$/],
-  ["a rejection", { ...EMPTY, rejection }, {}, /^join: the cluster rejected this member/],
-  ["a rejection, in an existing cluster", { ...EMPTY, rejection }, EXISTING, /^join$/],
   ["backups, but no peer", BACKED_UP, {}, /^refuse: .*no other member answers.*\/backups has/],
   ["backups of peers that expect it", { ...BACKED_UP, running }, {}, /^found$/],
   ["backups of its own", { ...EMPTY, backups: { text: "", hasRun: true }, running }, {}, /^join$/],
@@ -84,10 +80,6 @@ test.each<[situation: string, StartFacts, ServerOptions, outcome: RegExp]>([
   if (decision.action === "resume") expect(facts).toHaveProperty("stored", decision.profile);
   if (decision.action === "verify")
     expect(decision.profile.memberId).toBe(initialIds(settings).memberId);
-});
-
-test("a rejected member does not join with the rejected id", () => {
-  expect(decideStart(settingsOf(), { ...EMPTY, rejection })).toMatchObject({ refused: memberId });
 });
 
 test("a founder takes its peers from DNS if the settings list none", () => {

@@ -1,12 +1,10 @@
 /** Whether a starting member resumes, founds a cluster, joins one, or refuses. Does no I/O. */
-import type { MemberId } from "@conclave/raft";
 import type { InitialMember } from "../config/initial-cluster.ts";
 import { type ServerConfig, serverDefaults } from "../config/options.ts";
 import { initialIds } from "../config/resolve.ts";
 import type { ClusterDescription } from "../peer/peer-protocol.ts";
 import { DataDirectoryError } from "../storage/disk/errors.ts";
 import type { MemberProfile } from "../storage/member-profile.ts";
-import type { Rejection } from "../storage/rejection-mark.ts";
 import type { BackupFinding } from "./find-backups.ts";
 
 export interface StartSettings extends ServerConfig {
@@ -23,8 +21,6 @@ interface NoData {
   readonly kind: "no-data";
   /** From the settings, or from DNS. */
   readonly initialMembers: readonly InitialMember[];
-  /** Set if the cluster rejected this member at an earlier start. */
-  readonly rejection: Rejection | null;
   /** Evidence of an earlier cluster. */
   readonly backups: BackupFinding | null;
   /** The cluster of the first peer that has data. Valid only if there are `backups`. */
@@ -35,12 +31,7 @@ export type StartDecision = { readonly warning?: Warning } & (
   | { readonly action: "resume" | "found"; readonly profile: MemberProfile }
   /** The directory may be another member's. Opening it fails unless it has these ids. */
   | { readonly action: "verify"; readonly profile: MemberProfile }
-  | {
-      readonly action: "join";
-      readonly initialMembers: readonly InitialMember[];
-      /** An id that this member must not use again. */
-      readonly refused: MemberId | undefined;
-    }
+  | { readonly action: "join"; readonly initialMembers: readonly InitialMember[] }
   | { readonly action: "refuse"; readonly error: Error }
 );
 
@@ -62,10 +53,9 @@ export function decideStart(settings: StartSettings, facts: StartFacts): StartDe
 }
 
 function decideWithoutData(config: ServerConfig, facts: NoData): StartDecision {
-  const { initialMembers, rejection, backups, running } = facts;
-  const join = { action: "join", initialMembers, refused: rejection?.memberId } as const;
+  const { initialMembers, backups, running } = facts;
+  const join = { action: "join", initialMembers } as const;
   if (config.initialClusterState === "existing") return join;
-  if (rejection !== null) return { ...join, warning: REJECTED_EARLIER };
   // If this member has run before and lost its data, its peers reject it: see `Introduction`.
   if (backups === null) return { action: "found", profile: founderOf(config) };
   if (running === null) return { action: "refuse", error: emptyCluster(backups) };
@@ -128,10 +118,6 @@ function placesOf({ members }: MemberProfile): string {
   return JSON.stringify(members.map(({ name, peerUrls }) => [name, peerUrls]));
 }
 
-const REJECTED_EARLIER: Warning = {
-  message:
-    "the cluster rejected this member at an earlier start, so it only tries to join; to form a new, empty cluster instead, delete its data directory",
-};
 const TOKEN_IGNORED: Warning = {
   message: "a setting was ignored: the data directory belongs to a cluster, which keeps its token",
   fields: { setting: "initialClusterToken" },

@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { dirname } from "node:path";
-import { backupsAmong, memberInName } from "../backup/backup-names.ts";
+import { type BackupName, backupsAmong, memberInName } from "../backup/backup-names.ts";
 import { Remote } from "../backup/rclone.ts";
 import type { ServerConfig } from "../config/options.ts";
 import { ConfigError } from "../config/values.ts";
@@ -25,23 +25,25 @@ export async function findBackups({
   if (backupSchedule === null) return null;
   const { directory, copyTo } = backupSchedule;
   const members = initialMembers.map((member) => memberInName(member.name));
-  const findingIn = (place: string, names: Iterable<string>): BackupFinding | null => {
-    const backups = backupsAmong([...names]).filter(({ member }) => members.includes(member));
+  const isListed = ({ member }: BackupName): boolean => members.includes(member);
+  const findingIn = (place: string, backups: readonly BackupName[]): BackupFinding | null => {
     if (backups.length === 0) return null;
     const hasRun = backups.some(({ member }) => member === memberInName(name));
-    return {
-      text: `${place} has backups of this cluster, such as ${backups.at(-1)!.name}`,
-      hasRun,
-    };
+    const listed = backups.findLast(isListed);
+    const whose = listed === undefined ? "of a member with another name" : "of this cluster";
+    const example = (listed ?? backups.at(-1)!).name;
+    return { text: `${place} has backups ${whose}, such as ${example}`, hasRun };
   };
   const names = await namesIn(directory).catch((error: unknown) => {
     throw new ConfigError("snapshotDirectory", `cannot be used: ${textOf(error)}`);
   });
-  const local = findingIn(directory, names);
+  // A member that is named after its machine has another name once that is replaced.
+  const local = findingIn(directory, backupsAmong(names));
   if (local !== null || copyTo === null) return local;
   const copies = await listCopies(copyTo, LIST_TIMEOUT_MS);
   if (typeof copies === "string") return { text: copies, hasRun: false };
-  return findingIn("--snapshot-copy-to", copies);
+  // Several clusters may share a bucket.
+  return findingIn("--snapshot-copy-to", backupsAmong([...copies]).filter(isListed));
 }
 
 /** A local directory that does not exist yet has no backups. */

@@ -6,7 +6,6 @@ import { profileOf } from "../storage/data-directory.ts";
 import { DataDirectoryError } from "../storage/disk/errors.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
 import type { MemberProfile } from "../storage/member-profile.ts";
-import { readRejection } from "../storage/rejection-mark.ts";
 import { describesNewCluster, type StartFacts, type StartSettings } from "./decide-start.ts";
 import { discoverMembers } from "./discover-members.ts";
 import { findBackups } from "./find-backups.ts";
@@ -21,25 +20,22 @@ export async function gatherFacts(
   settings: StartSettings,
   services: JoinServices,
 ): Promise<StartFacts> {
-  if (settings.storage.kind === "memory") return gatherWithoutData(settings, null, services);
+  if (settings.storage.kind === "memory") return gatherWithoutData(settings, services);
   const { path } = settings.storage;
   if (await isRecoveryUnfinished(path)) return { kind: "unfinished-recovery", path };
   const stored = await readStored(path, settings);
-  return stored === null ? gatherWithoutData(settings, path, services) : { kind: "data", stored };
+  return stored === null ? gatherWithoutData(settings, services) : { kind: "data", stored };
 }
 
 async function gatherWithoutData(
   settings: StartSettings,
-  path: string | null,
   services: JoinServices,
 ): Promise<StartFacts> {
   const initialMembers = await initialMembersOf(settings, services);
   const config = { ...settings, initialMembers };
-  const rejection = path === null ? null : await readRejection(path);
-  const mayFound = config.initialClusterState !== "existing" && rejection === null;
-  const backups = mayFound ? await findBackups(config) : null;
+  const backups = config.initialClusterState === "existing" ? null : await findBackups(config);
   const running = backups === null ? null : await findRunningCluster(config, services);
-  return { kind: "no-data", initialMembers, rejection, backups, running };
+  return { kind: "no-data", initialMembers, backups, running };
 }
 
 /** A damaged file counts as missing if the settings can replace it. The log then verifies them. */

@@ -86,6 +86,43 @@ test("a member that has made no backup itself joins a restored cluster, instead 
   expect((await cluster.callAt(1)(KV.Range, KEY)).kvs).toMatchObject([{ modRevision: fence }]);
 });
 
+test("a member without data refuses to start beside backups under another name, unless they are only in a shared bucket", async () => {
+  const [snapshotDirectory, snapshotCopyTo] = [
+    await temporaryDirectory(),
+    await temporaryDirectory(),
+  ];
+  const cluster = await clusterOf(1, { snapshotDirectory, snapshotScheduleMs: 3_600_000 });
+  await expect.poll(async () => (await readdir(snapshotDirectory)).join(), PATIENCE).toMatch(/db$/);
+  await cluster.stop();
+  await cluster.erase(0);
+  const renamed = { name: "other", initialCluster: `other=${cluster.peerUrl(0)}` };
+  await expect(cluster.launch(0, renamed)).rejects.toThrow("backups of a member with another name");
+  await cp(snapshotDirectory, snapshotCopyTo, { recursive: true });
+  await rm(snapshotDirectory, { recursive: true });
+  await cluster.start([0], { ...renamed, snapshotCopyTo });
+});
+
+// docs/troubleshooting.md
+test("after an accidental empty start, the real data issues lower fences until it is restored", async () => {
+  const cluster = await clusterOf(1);
+  await cluster.fence();
+  await cluster.stop();
+  // The first revision of a cluster follows from the clock.
+  vi.setSystemTime(Date.now() + 2_000);
+  onTestFinished(() => void vi.useRealTimers());
+  await cluster.start([0], { dataDirectory: join(cluster.directory, "unmounted") });
+  const accidental = await cluster.fence();
+  await cluster.stop();
+  await cluster.start();
+  expect(await cluster.fence()).toBeLessThan(accidental);
+
+  vi.setSystemTime(Date.now() + 2_000);
+  await cluster.save();
+  await cluster.restore();
+  await cluster.start();
+  expect(await cluster.fence()).toBeGreaterThan(accidental);
+});
+
 const missing = missingOf([rclone]);
 
 test.skipIf(missing !== "")(

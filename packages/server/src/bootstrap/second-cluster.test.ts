@@ -11,6 +11,8 @@ test.each([
   { why: "no peer runs", peers: "", clusterId: 1n, list: "abc", found: null },
   { why: "a minority waits for it", peers: "b", clusterId: 1n, list: "abc", found: null },
   { why: "the majority has returned", peers: "bc", clusterId: 1n, list: "abc", found: "b" },
+  { why: "it was restored beside them", peers: "bc", clusterId: 2n, list: "abc", found: "b" },
+  { why: "it was restored beside one", peers: "b", clusterId: 2n, list: "abc", found: null },
   { why: "a peer was recovered too", peers: "c", clusterId: 1n, list: "c", found: "c" },
   { why: "a peer was restored alone", peers: "b", clusterId: 2n, list: "b", found: "b" },
 ])(

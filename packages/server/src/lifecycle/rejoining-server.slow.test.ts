@@ -37,7 +37,11 @@ async function call(url: string, path: string, request: Uint8Array): Promise<Uin
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 async function listed(url: string): Promise<readonly { name: string; id: string }[]> {
-  const body = await call(url, Cluster.MemberList.path, MemberListRequest.encode({}));
+  const body = await call(
+    url,
+    Cluster.MemberList.path,
+    MemberListRequest.encode({ linearizable: true }),
+  );
   const { members } = MemberListResponse.decode(body);
   return members
     .map(({ name, ID }) => ({ name, id: ID.toString(16) }))

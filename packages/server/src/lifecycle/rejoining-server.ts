@@ -1,4 +1,4 @@
-import { readdir, rm } from "node:fs/promises";
+import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "@conclave/base";
@@ -8,7 +8,7 @@ import type { ServerOptions, StorageLocation } from "../config/options.ts";
 import { MemberRemoved } from "../member/membership/own-membership.ts";
 import { MemberRejected } from "../member/peers/introduction.ts";
 import type { Logger } from "../observe/logger.ts";
-import { isIgnoredEntry, MEMBER, REJECTED } from "../storage/data-directory.ts";
+import { isIgnoredEntry, MEMBER } from "../storage/data-directory.ts";
 import type { RunningServer } from "./running-server.ts";
 
 /** Pause after a failed attempt to rejoin. */
@@ -132,9 +132,9 @@ export class RejoiningServer implements RunningServer {
 
   async #restart(refused: MemberId): Promise<void> {
     const { signal } = this.#closing;
-    // In-memory members may all have lost their state, and then form a new cluster. So every second attempt is a first start.
-    const states =
-      this.#storage.kind === "memory" ? (["existing", "new"] as const) : ["existing" as const];
+    // The members that rejected it may lose their data too, and then wait for it as a founder. So
+    // every second attempt is an ordinary start.
+    const states = ["existing", this.#options.initialClusterState] as const;
     for (let attempt = 0; !signal.aborted; attempt += 1) {
       const initialClusterState = states[attempt % states.length];
       try {
@@ -161,7 +161,7 @@ export function isForLostDirectory(error: Error): boolean {
 }
 
 /** Like {@link isForLostDirectory}, but also true if the peers have already replaced the member. */
-export function isForLostData(error: Error): boolean {
+function isForLostData(error: Error): boolean {
   return isForLostDirectory(error) || error instanceof MemberRemoved;
 }
 
@@ -170,10 +170,11 @@ async function removeBlank({
   path,
   walPath,
 }: StorageLocation & { kind: "directory" }): Promise<void> {
-  // The rejection stays, because the process may be restarted before the member has joined.
-  for (const name of await readdir(join(path, MEMBER))) {
-    if (name !== REJECTED) await rm(join(path, MEMBER, name), { recursive: true, force: true });
-  }
+  // A start refuses a directory that is half removed, but ignores a hidden one.
+  const discarded = join(path, ".discarded");
+  await rm(discarded, { recursive: true, force: true });
+  await rename(join(path, MEMBER), discarded);
+  await rm(discarded, { recursive: true });
   if (walPath === null) return;
   // The directory itself may be the mount point of a volume.
   const names = (await readdir(walPath)).filter((name) => !isIgnoredEntry(name));

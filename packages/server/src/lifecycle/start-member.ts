@@ -3,27 +3,24 @@ import type { MemberId } from "@conclave/raft";
 import { startBackups } from "../backup/start-backups.ts";
 import { bootstrap } from "../bootstrap/bootstrap.ts";
 import { findLatestBackups, refusalOfOutdatedData } from "../bootstrap/outdated-data.ts";
-import { checkNoSecondCluster } from "../bootstrap/second-cluster.ts";
+import { SecondClusterCheck } from "../bootstrap/second-cluster.ts";
 import type { ServerOptions } from "../config/options.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
 import { ClientListeners } from "../listeners/client-listeners.ts";
 import { Listeners } from "../listeners/listeners.ts";
 import type { Member } from "../member/member.ts";
-import { MemberRemoved } from "../member/membership/own-membership.ts";
 import type { Logger } from "../observe/logger.ts";
 import { MetricsRegistry } from "../observe/metrics.ts";
 import { rateLimited } from "../observe/rate-limited.ts";
 import { peerDial } from "../peer/peer-channels.ts";
 import { Boundary } from "../reporting/boundary.ts";
-import { StateCorruption, textOf } from "../storage/disk/errors.ts";
+import { StateCorruption } from "../storage/disk/errors.ts";
 import type { MemberProfile } from "../storage/member-profile.ts";
-import type { MemberStorage } from "../storage/recovery.ts";
 import { registerCertificateMetrics } from "../tls/certificate-metrics.ts";
 import { type AssembledMember, assembleMember, type MemberHost } from "./assemble-member.ts";
 import { hasHadPeers, hasPeerSettings, NO_PEERS_EXPECTED } from "./closed-peer-port.ts";
 import { registerDiskMetrics } from "./disk-metrics.ts";
 import { Failure } from "./failure.ts";
-import { earlierRejection, storeRejection } from "./rejected-member.ts";
 import type { Joining, RejoinableServer } from "./rejoining-server.ts";
 import { type OpenParts, stopMember } from "./stop-member.ts";
 import { openSystemHost, type Program, type Startup } from "./system-host.ts";
@@ -45,29 +42,29 @@ export async function startMember(
   try {
     const services = { dial: peerDial(parts.listeners.peerTls), clock, logger, ...joining };
     const profile = await bootstrap(config, options, services);
-    await checkNoSecondCluster(config.storage, profile, "before-answering", services);
+    const secondCluster = await SecondClusterCheck.begin(config, profile, services);
 
     const { host, assembled } = await openMember(startup, profile);
     parts.assembled = assembled;
     const { member, ready } = assembled;
-    const rejection = await earlierRejection(config.storage, member, host.disk.storage);
+    await secondCluster.beforeAnswering(member.consensus.raft);
 
     if (member.membership.isAlone && host.disk.storage.wal.lastIndex > 0) {
       await refuseOutdatedData(startup, assembled, profile.name);
     }
 
     servePeers(startup, assembled, hasPeerSettings(options));
-    await checkNoSecondCluster(config.storage, profile, "answering", services);
+    await secondCluster.finish();
     const boundary = new Boundary(clock, logger);
     const metrics = new MetricsRegistry((error) => boundary.record("metrics", error));
     boundary.registerMetric(metrics);
     await startUpkeep(startup, assembled, profile.name, metrics);
     serveClients(startup, assembled, host.network.clientUrls, metrics, boundary);
 
-    const failed = run(startup, member, host.disk.storage, rejection);
+    member.start();
     // A single member is ready almost at once. Any other may have to wait for its peers.
     if (member.membership.isAlone) await failure.race(ready);
-    return new Server(parts, assembled, failed);
+    return new Server(parts, assembled, failure.happened);
   } catch (error) {
     await stopMember(parts, failure.happened);
     throw error;
@@ -165,30 +162,6 @@ function serveClients(
   const options = { config, clientUrls, member, catchUp, clientApi, metrics, boundary, logger };
   parts.clientListeners = new ClientListeners({ ...options, slots: listeners.slots });
   parts.clientListeners.open(listeners.client, listeners.metrics, listeners.http);
-}
-
-/**
- * Starts the member, unless the cluster rejected it at an earlier start.
- * @returns the error that ends the member. A new rejection has been stored by then.
- */
-function run(
-  { config, logger, failure }: Startup,
-  member: Member,
-  storage: MemberStorage,
-  rejection: Error | null,
-): Promise<Error> {
-  if (rejection !== null) {
-    if (rejection instanceof MemberRemoved) failure.reportRemoval(rejection);
-    else failure.report(rejection);
-    return failure.happened;
-  }
-  member.start();
-  return failure.happened.then(async (error) => {
-    await storeRejection(config.storage, member, storage, error).catch((cause: unknown) =>
-      logger.warn("cannot store that this member was rejected", { reason: textOf(cause) }),
-    );
-    return error;
-  });
 }
 
 class Server implements RejoinableServer {

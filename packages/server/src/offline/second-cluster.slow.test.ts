@@ -70,3 +70,32 @@ test("members that were each restored without --initial-cluster do not form sepa
   await start([0]);
   await expect(launch(1)).rejects.toThrow(REFUSAL);
 });
+
+test("a member that is restored under its own name does not start beside the majority, even if it then lists only itself", async () => {
+  const { conclave, backup, pathOf, peerUrl, save, erase, stop, launch } = await clusterOf(3);
+  await save();
+  await stop([2]);
+  await erase(2);
+  const initialCluster = `m2=${peerUrl(2)}`;
+  const place = ["--name=m2", `--initial-advertise-peer-urls=${peerUrl(2)}`];
+  const restore = ["snapshot", "restore", backup, "--data-dir", pathOf(2)];
+  await conclave(...restore, ...place, `--initial-cluster=${initialCluster}`);
+  await expect(launch(2)).rejects.toThrow(REFUSAL);
+  await expect(launch(2, { initialCluster })).rejects.toThrow(REFUSAL);
+});
+
+test("of members that once ran alone, the second does not start until it lists only itself or the first is down", async () => {
+  const { peerUrl, start, stop, launch, fence } = await clusterOf(2, {}, []);
+  const alone = (at: number) => ({ initialCluster: `m${at}=${peerUrl(at)}` });
+  for (const at of [0, 1]) await start([at], alone(at));
+  await stop();
+  await start([0]);
+  const before = await fence();
+  await expect(launch(1)).rejects.toThrow(
+    /m0 at http.* separate cluster.*holders\. To run this member alone with its data, list only itself/,
+  );
+  await start([1], alone(1));
+  expect(await fence()).toBe(before + 1);
+  await stop();
+  await start([1]);
+});

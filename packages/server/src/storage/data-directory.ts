@@ -17,7 +17,7 @@ export const LOCK = "lock";
 /** Where a restore builds a member before moving it into place. A server refuses a data directory that contains it. */
 export const UNFINISHED_RESTORE = "restoring";
 
-/** In `member/`. See `rejection-mark.ts`. */
+/** In `member/`. Releases up to 2.0.0 store a rejection by the peers there. It is removed unread. */
 export const REJECTED = "rejected";
 
 /**
@@ -78,6 +78,8 @@ export class DataDirectory {
       await placeLog?.(`${memberPath}/wal`);
       await ensureDirectory(disk, memberPath, "wal");
       await ensureDirectory(disk, memberPath, "state");
+      if ((await disk.list(memberPath)).includes(REJECTED))
+        await disk.remove(`${memberPath}/${REJECTED}`);
       return new DataDirectory(memberPath, lock);
     } catch (cause) {
       await lock.close();

@@ -80,6 +80,8 @@ export class SimulatedMember {
    * cluster's id, so that a wiped cluster is the same one. Real members draw it at random.
    */
   identityId: bigint | null = null;
+  /** Whether it was ever {@link recreate}d, after which its peers may reject it. */
+  wasRecreated = false;
   /** Whether it stays down permanently. */
   isBroken = false;
   /** Whether it exited because it was removed from the cluster. */
@@ -269,6 +271,13 @@ export class SimulatedMember {
     else this.disk.putBack(copy);
   }
 
+  /** Erases the data directory of a founder while its peers may still accept that. Requires: the member is down. */
+  recreate(): void {
+    this.#cluster.note(`${this.name} is recreated`);
+    this.wasRecreated = true;
+    this.disk.wipe();
+  }
+
   /** Whether a peer has confirmed that it recorded this member's current start. */
   isKnownTo(peer: SimulatedMember): boolean {
     return this.#approvedBy.has(peer.name);
@@ -327,6 +336,7 @@ export class SimulatedMember {
   /** Whether an injected fault explains this refusal to start. */
   #isRefusal(error: Error): boolean {
     if (this.#forgot !== null) return REFUSED_BY_PEER.test(error.message);
+    if (this.wasRecreated && REFUSED_BY_PEER.test(error.message)) return true;
     return (
       this.#isRotten && (error instanceof WalCorruption || error instanceof DataDirectoryError)
     );

@@ -18,9 +18,11 @@ function newcomer(peers: readonly bigint[], isFounding = false) {
   const asked: { peer: bigint; request: IntroductionRequest; answer: (answer: Answer) => void }[] =
     [];
   const events: string[] = [];
+  const unrecorded = new Set<bigint>();
   const introduction = new Introduction({
     peers,
     isFounding,
+    hasRecorded: (peer) => !unrecorded.has(peer),
     clock,
     request: (isApproved) => ({
       directory: 1n,
@@ -42,24 +44,53 @@ function newcomer(peers: readonly bigint[], isFounding = false) {
     const at = asked.findIndex((each) => each.peer === peer);
     asked.splice(at, 1)[0]?.answer(type === "approved" ? { type, removed } : { type });
   };
-  return { clock, asked, events, introduction, answer };
+  return { clock, asked, events, introduction, answer, unrecorded };
 }
 
 test("a single member is approved immediately", () => {
   expect(newcomer([]).events).toEqual(["approved"]);
 });
 
-test("a founder without data needs all other founders, or a leader", () => {
-  const first = newcomer([2n, 3n], true);
-  first.answer(2n, "approved");
-  expect(first.events).toEqual([]);
-  first.answer(3n, "approved");
-  expect(first.events).toEqual(["approved"]);
+test("a founder without data needs all other founders, even if one of them leads", () => {
+  const { events, introduction, answer } = newcomer([2n, 3n], true);
+  answer(2n, "approved");
+  introduction.onHeard(2n, true);
+  expect(events).toEqual([]);
+  answer(3n, "approved");
+  expect(events).toEqual(["approved"]);
+});
 
-  const late = newcomer([2n, 3n], true);
-  late.answer(2n, "approved");
-  late.introduction.onHeard(2n, true);
-  expect(late.events).toEqual(["approved"]);
+test("a founder without data keeps asking until it has recorded all other founders", () => {
+  const { clock, asked, events, introduction, answer, unrecorded } = newcomer([2n], true);
+  unrecorded.add(2n);
+  answer(2n, "approved");
+  clock.advance(200);
+  answer(2n, "approved");
+  expect(events).toEqual([]);
+  unrecorded.clear();
+  introduction.onRecorded();
+  clock.advance(1_000);
+  expect([events, asked]).toEqual([["approved"], []]);
+});
+
+test("a founder without data stops waiting for a founder that is removed", () => {
+  const { clock, events, answer } = newcomer([2n, 3n], true);
+  answer(2n, "approved");
+  clock.advance(200);
+  answer(2n, "approved", [3n]);
+  expect(events).toEqual(["approved"]);
+});
+
+test("a rejected founder stops a second later, and is not approved meanwhile", () => {
+  const { clock, asked, events, introduction, answer } = newcomer([2n], true);
+  introduction.onHeard(9n, true);
+  asked.shift()?.answer({ type: "refused", reason: "replaced" });
+  answer(9n, "approved");
+  introduction.onRecorded();
+  clock.advance(999);
+  expect(events).toEqual([]);
+  clock.advance(1);
+  expect(events).toEqual(["refused: replaced"]);
 });
 
 test("members added later are notified, but do not decide the approval", () => {
@@ -411,6 +442,7 @@ test.each([
   const introduction = new Introduction({
     peers: [MEMBER],
     isFounding: false,
+    hasRecorded: () => true,
     clock,
     request: () => ({ ...REQUEST, log }),
     ask: (_, request, onAnswer) => {

@@ -14,6 +14,12 @@ const RETRY_MS = 200;
 /** See {@link Introduction.repeat}. Milliseconds. */
 const REPEAT_MS_MAX = 5_000;
 
+/**
+ * How long a rejected founder still answers, because another founder may be waiting for its
+ * approval. Longer than that founder's retry and the backoff of its connection. Milliseconds.
+ */
+const REJECTED_FOUNDER_MS = 1_000;
+
 /** See {@link KnownPeers.admits}. A start is heard this often, with at least this pause. */
 const UNINTRODUCED = { hearingsMin: 6, pauseMs: 2 * RETRY_MS } as const;
 
@@ -37,6 +43,8 @@ export interface IntroductionOptions {
   readonly peers: readonly MemberId[];
   /** Whether this member is a founder without data, which cannot tell a first start from a loss. */
   readonly isFounding: boolean;
+  /** Whether this member has durably recorded a start of the peer. */
+  readonly hasRecorded: (peer: MemberId) => boolean;
   readonly clock: Clock;
   /** Builds the request. Until this member is approved, it includes the end of the log. */
   readonly request: (isApproved: boolean) => IntroductionRequest;
@@ -55,15 +63,18 @@ export interface IntroductionOptions {
  * old copy, these peers notice that the next start does not descend from this one, and reject it.
  *
  * The member is approved once it forms a majority with the peers that accepted it, not counting
- * removed peers. A founder without data needs all peers, because any one of them may be the last
- * that has the data of an earlier cluster.
+ * removed peers. A single peer is enough if it has newer knowledge of the membership: a leader, or
+ * a member unknown to this one. The remaining peers are notified as soon as they are reachable.
  *
- * A single peer is enough if it has newer knowledge of the membership: a leader, or a member
- * unknown to this one. The remaining peers are notified as soon as they are reachable.
+ * A founder without data needs all founders, even if one of them leads, because any other may be
+ * the last that knows its earlier directory. It must also have recorded them all, because it may
+ * become that last one itself. See docs/inside/why-repair-is-safe.md.
  */
 export class Introduction {
   readonly #o: IntroductionOptions;
   readonly #timers = new Map<MemberId, Timer>();
+  readonly #repeatTimers = new Map<MemberId, Timer>();
+  #refusalTimer: Timer | null = null;
   readonly #asked = new Set<MemberId>();
   readonly #approvedBy = new Set<MemberId>();
   readonly #leaders = new Set<MemberId>();
@@ -78,6 +89,11 @@ export class Introduction {
   begin(): void {
     this.#maybeApprove();
     for (const peer of this.#o.peers) this.#ask(peer);
+  }
+
+  /** This member has recorded the start of a peer. */
+  onRecorded(): void {
+    this.#maybeApprove();
   }
 
   isApprovedBy(peer: MemberId): boolean {
@@ -113,15 +129,16 @@ export class Introduction {
     // The log has been checked. Without it, the request prompts no repetition in return either.
     this.#o.ask(peer, { ...this.#o.request(true), log: null }, ({ type }) => {
       if (type !== "unavailable" || this.#isStopped) return;
-      this.#timers.get(peer)?.cancel();
+      this.#repeatTimers.get(peer)?.cancel();
       const again = this.#o.clock.setTimer(RETRY_MS, () => this.repeat(peer, untilMs));
-      this.#timers.set(peer, again);
+      this.#repeatTimers.set(peer, again);
     });
   }
 
   stop(): void {
     this.#isStopped = true;
-    for (const timer of this.#timers.values()) timer.cancel();
+    for (const timer of [...this.#timers.values(), ...this.#repeatTimers.values()]) timer.cancel();
+    this.#refusalTimer?.cancel();
   }
 
   #ask(peer: MemberId): void {
@@ -134,35 +151,53 @@ export class Introduction {
     if (this.#isStopped) return;
     if (answer.type === "refused") {
       this.stop();
-      this.#o.onRefused(answer.reason);
+      const report = (): void => this.#o.onRefused(answer.reason);
+      if (this.#isFounding)
+        this.#refusalTimer = this.#o.clock.setTimer(REJECTED_FOUNDER_MS, report);
+      else report();
     } else if (answer.type === "approved") {
       this.#approvedBy.add(peer);
       for (const id of answer.removed) this.#removed.add(id);
       this.#maybeApprove();
+      // That prompts the peer to introduce itself, and reveals the removal of an absent founder.
+      if (this.#isFounding) this.#askLater(peer);
     } else if (!this.#removed.has(peer)) {
-      const again = this.#o.clock.setTimer(RETRY_MS, () => this.#ask(peer));
-      this.#timers.set(peer, again);
+      this.#askLater(peer);
     } else {
       // The local membership may be outdated, so the peer is asked again if it sends a message.
       this.#asked.delete(peer);
     }
   }
 
+  #askLater(peer: MemberId): void {
+    const again = this.#o.clock.setTimer(RETRY_MS, () => {
+      if (this.#isFounding || !this.#approvedBy.has(peer)) this.#ask(peer);
+    });
+    this.#timers.set(peer, again);
+  }
+
+  get #isFounding(): boolean {
+    return this.#o.isFounding && !this.#isApproved;
+  }
+
   #maybeApprove(): void {
-    if (this.#isApproved || !(this.#isKnownToEnough || this.#isKnownToCurrentMember)) return;
+    if (this.#isApproved || this.#isStopped) return;
+    if (!this.#isKnownToEnough && !this.#isKnownToCurrentMember) return;
     this.#isApproved = true;
     this.#o.onApproved();
   }
 
   get #isKnownToEnough(): boolean {
     const peers = this.#o.peers.filter((peer) => !this.#removed.has(peer));
-    const approvals = peers.filter((peer) => this.#approvedBy.has(peer)).length;
-    return approvals >= (this.#o.isFounding ? peers.length : quorumOf(peers.length + 1) - 1);
+    const approving = peers.filter((peer) => this.#approvedBy.has(peer));
+    if (this.#isFounding) return approving.filter(this.#o.hasRecorded).length === peers.length;
+    return approving.length >= quorumOf(peers.length + 1) - 1;
   }
 
   get #isKnownToCurrentMember(): boolean {
     const { peers } = this.#o;
-    return [...this.#approvedBy].some((by) => !peers.includes(by) || this.#leaders.has(by));
+    const leadsEnough = (by: MemberId): boolean => this.#leaders.has(by) && !this.#isFounding;
+    return [...this.#approvedBy].some((by) => !peers.includes(by) || leadsEnough(by));
   }
 }
 
@@ -215,6 +250,8 @@ export class KnownPeers {
     { readonly boot: bigint; readonly promise: Acknowledged | null }
   >();
   readonly #knownAtStart: ReadonlySet<MemberId>;
+  /** The members in the file. */
+  #recorded: ReadonlySet<MemberId>;
   /** For each known member, the start that has last asked for approval. */
   readonly #asking = new Map<MemberId, bigint>();
   /** For each member, how often its latest link was heard without an introduction. */
@@ -232,6 +269,7 @@ export class KnownPeers {
     this.#file = file;
     this.#known = new Map(known);
     this.#knownAtStart = new Set(this.#known.keys());
+    this.#recorded = this.#knownAtStart;
     this.#promiseOf = promiseOf;
   }
 
@@ -277,6 +315,21 @@ export class KnownPeers {
   /** Whether the member ever introduced itself to this one. */
   has(member: MemberId): boolean {
     return this.#known.has(member);
+  }
+
+  /** Like {@link has}, but false while the record may not be durable. */
+  hasRecorded(member: MemberId): boolean {
+    return this.#recorded.has(member);
+  }
+
+  /**
+   * Forgets a member that returns without data, so that it is approved like at its first start.
+   * Requires: this member has neither voted nor stored an entry, so it relies on no promise.
+   */
+  forgetIfRecreated(member: MemberId, request: IntroductionRequest): void {
+    const isEmpty = request.log?.term === 0 && request.log.lastIndex === 0;
+    if (isEmpty && refusalOf(request, this.#known.get(member), null) !== null)
+      this.#known.delete(member);
   }
 
   /** Whether the member introduced itself to an earlier start of this one. */
@@ -325,7 +378,9 @@ export class KnownPeers {
 
   async #write(): Promise<void> {
     this.#isFileOutdated = true;
+    const members = new Set(this.#known.keys());
     await this.#file.write(this.#known);
+    this.#recorded = members;
     this.#isFileOutdated = false;
   }
 }

@@ -149,8 +149,13 @@ export class Peers {
 
   /** Whether this member is a founder without data, and waits for all other founders. */
   get isFounding(): boolean {
+    return this.#isFounderWithoutData && !this.#isApproved;
+  }
+
+  /** Every vote and every entry has a term, so at term 0 it has never had either. */
+  get #isFounderWithoutData(): boolean {
     const { id, founders } = this.#o;
-    return this.#startedEmpty && !this.#isApproved && founders.some((each) => each.id === id);
+    return this.#startedEmpty && this.#raft.term === 0 && founders.some((each) => each.id === id);
   }
 
   /** Calls back once enough peers have approved this member for it to take part. */
@@ -162,6 +167,7 @@ export class Peers {
     this.#introduction = new Introduction({
       peers: this.#raft.membership.voters.filter((voter) => voter !== id),
       isFounding: this.isFounding,
+      hasRecorded: (peer) => this.#known.hasRecorded(peer),
       clock,
       // A member that started empty acknowledges nothing to a peer before that peer's answer.
       request: (isApproved) => ({
@@ -283,11 +289,15 @@ export class Peers {
     // After a restart with an empty log, it would ignore a start without a record forever.
     // An applied entry is durable, which an appended one need not be.
     const needsRecord = this.#startedEmpty && this.#raft.appliedIndex === 0;
-    const reason = refusal ?? (await this.#known.checkIntroduction(from, request, needsRecord));
-    // The peer may have approved this start without a record, because its disk was full.
-    const hasRestarted = request.boots > 1 && request.log !== null;
-    if (reason === null && hasRestarted) this.#introduction?.repeat(from);
-    return reason;
+    if (refusal !== null) return refusal;
+    const isFounder = this.#o.founders.some(({ id }) => id === from);
+    if (isFounder && this.#isFounderWithoutData) this.#known.forgetIfRecreated(from, request);
+    const reason = await this.#known.checkIntroduction(from, request, needsRecord);
+    if (reason !== null) return reason;
+    this.#introduction?.onRecorded();
+    // The peer may have no record of this start, because its disk was full or it was recreated.
+    if (request.log !== null) this.#introduction?.repeat(from);
+    return null;
   }
 
   /**

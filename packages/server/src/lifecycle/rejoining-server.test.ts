@@ -1,0 +1,38 @@
+// @module-tag membership
+// @module-tag needs/node
+
+import { expect, test } from "vitest";
+import type { ServerOptions } from "../config/options.ts";
+import { MemberRejected, REPLACED_DIRECTORY } from "../member/peers/introduction.ts";
+import { silentLogger } from "../observe/logger.ts";
+import { type RejoinableServer, RejoiningServer } from "./rejoining-server.ts";
+
+const rejectedServer = (): RejoinableServer => ({
+  clientUrls: [],
+  peerUrls: [],
+  metricsUrls: [],
+  clientHttpUrls: [],
+  ready: new Promise(() => {}),
+  failed: Promise.resolve(new MemberRejected(1n, REPLACED_DIRECTORY)),
+  refusedBlank: 1n,
+  close: async () => {},
+  [Symbol.asyncDispose]: async () => {},
+});
+
+test.concurrent.each(["new", "existing"] as const)(
+  "a rejected member that cannot join alternates with its own setting, here %s",
+  async (initialClusterState) => {
+    const states: ServerOptions["initialClusterState"][] = [];
+    const third = Promise.withResolvers<void>();
+    const start = async (options: ServerOptions): Promise<RejoinableServer> => {
+      states.push(options.initialClusterState);
+      if (states.length === 1) return rejectedServer();
+      if (states.length === 3) third.resolve();
+      throw new Error("no leader answers");
+    };
+    const options = { initialClusterState };
+    await using _ = await RejoiningServer.start(options, { kind: "memory" }, silentLogger, start);
+    await third.promise;
+    expect(states).toEqual([initialClusterState, "existing", initialClusterState]);
+  },
+);
