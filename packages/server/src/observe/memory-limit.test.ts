@@ -2,7 +2,7 @@
 // @module-tag needs/node
 
 import { expect, test } from "vitest";
-import { inheritedLimitBytes } from "./memory-limit.ts";
+import { enforcedLimitBytes, inheritedLimitBytes } from "./memory-limit.ts";
 
 const SERVICE = "0::/apps.slice/conclave.service\n";
 const TASK = "5:cpu,cpuacct:/other\n4:memory:/ecs/task/container\n0::/\n";
@@ -40,4 +40,17 @@ test.each<[string, string, Record<string, string>, number]>([
   const read = (path: string): string =>
     path === "/proc/self/cgroup" ? own : (files[path.replace("/sys/fs/cgroup/", "")] ?? "");
   expect(inheritedLimitBytes(read)).toBe(expected);
+});
+
+test.each([
+  { why: "a reservation is no limit", known: 128, soft: 128, hard: 2_048, expected: 2_048 },
+  { why: "a limit may equal the reservation", known: 512, soft: 512, hard: 512, expected: 512 },
+  { why: "another figure of Node counts", known: 256, soft: 128, hard: 2_048, expected: 256 },
+])("in cgroup v1, $why", ({ known, soft, hard, expected }) => {
+  const files: Record<string, string> = {
+    "/proc/self/cgroup": TASK,
+    "/sys/fs/cgroup/memory/memory.soft_limit_in_bytes": `${soft}\n`,
+    "/sys/fs/cgroup/memory/memory.limit_in_bytes": `${hard}\n`,
+  };
+  expect(enforcedLimitBytes(known, (path) => files[path] ?? "")).toBe(expected);
 });

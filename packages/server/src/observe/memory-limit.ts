@@ -5,7 +5,23 @@ const CGROUPS = "/sys/fs/cgroup";
 
 /** The lowest limit of this process's control group and its parents, or the machine's memory. */
 export function memoryLimitBytes(): number {
-  return Math.min(memoryKnownToNodeBytes(), inheritedLimitBytes(readOrEmpty));
+  return Math.min(totalmem(), enforcedLimitBytes(memoryKnownToNodeBytes(), readOrEmpty));
+}
+
+/**
+ * Node takes the soft limit of cgroup v1 for a limit, but it is a reservation, which the kernel
+ * does not enforce.
+ * @param read returns "" for a file that does not exist
+ */
+export function enforcedLimitBytes(
+  knownToNodeBytes: number,
+  read: (path: string) => string,
+): number {
+  const isReservation = v1GroupsIn(read("/proc/self/cgroup")).some(
+    (group) =>
+      Number(read(`${CGROUPS}/memory${group}/memory.soft_limit_in_bytes`)) === knownToNodeBytes,
+  );
+  return Math.min(isReservation ? Infinity : knownToNodeBytes, inheritedLimitBytes(read));
 }
 
 /** The memory for which Node has sized V8's heap. */
@@ -22,7 +38,7 @@ export function memoryKnownToNodeBytes(): number {
  */
 export function inheritedLimitBytes(read: (path: string) => string): number {
   const groups = read("/proc/self/cgroup");
-  const v1 = lineageOf(/^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1]);
+  const v1 = v1GroupsIn(groups);
   const v2 = lineageOf(/^0::(.*)$/m.exec(groups)?.[1]);
   // Version 1 also reports the limits of parents that a container cannot see.
   const inStatistics = (group: string): string =>
@@ -30,10 +46,15 @@ export function inheritedLimitBytes(read: (path: string) => string): number {
     "";
   const limits = [
     ...v1.map(inStatistics),
+    ...v1.map((group) => read(`${CGROUPS}/memory${group}/memory.limit_in_bytes`)),
     ...v2.map((group) => read(`${CGROUPS}${group}/memory.max`)),
     ...v2.map((group) => read(`${CGROUPS}${group}/memory.high`)),
   ];
   return Math.min(...limits.map((text) => Number(text) || Number.POSITIVE_INFINITY));
+}
+
+function v1GroupsIn(groups: string): string[] {
+  return lineageOf(/^\d+:(?:[^:]*,)?memory(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1]);
 }
 
 /** For "/a/b": "", "/a" and "/a/b". */
