@@ -75,6 +75,8 @@ async function follow(line: string, member: MemberProcess, place?: Place): Promi
   if (line === "systemctl stop etcd") await member.terminate();
   else if (line === "systemctl start etcd") await member.restart();
   else if (!/^(DATA=|WAL=|chown )/.test(line)) await type(line, member, place);
+  // If the script ends here, the service either cannot start or finds its data.
+  await type("[ ! -e etcd ] || [ -d $DATA/member ]", member, place);
 }
 
 /** Starts `./etcd` in the given directory. The first four flags are the name and the data directory. */
