@@ -36,7 +36,7 @@ export {
 } from "./mvcc/key-value.ts";
 export { deferredBytesOf, PendingResponse } from "./mvcc/pending-response.ts";
 export { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
-export { type RequestCosts, sumOfPuts } from "./mvcc/request-cost.ts";
+export { KEY_BYTES_PER_KEY, type RequestCosts, sumOfPuts } from "./mvcc/request-cost.ts";
 export {
   checkDeleteRangeRequest,
   checkPutRequest,

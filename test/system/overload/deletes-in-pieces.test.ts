@@ -38,10 +38,10 @@ async function putAll(keys: readonly (string | Uint8Array)[], value = ""): Promi
   }
 }
 
-const del = (prefix: string) =>
+const del = (prefix: string, { endpoints } = deployment) =>
   runCommand(process.execPath, [
     conclaveServer.path,
-    ...["del", "--prefix", prefix, "--endpoints", deployment.endpoints.join()],
+    ...["del", "--prefix", prefix, "--endpoints", endpoints.join()],
   ]);
 
 test("conclave del is atomic at the limit", async () => {
@@ -49,6 +49,16 @@ test("conclave del is atomic at the limit", async () => {
   const { revision } = await client.kv.put("other", "");
   expect(await del("few/")).toMatchObject({ code: 0, stdout: `${KEYS_MAX}\n` });
   expect((await client.kv.getAll("few/")).revision).toBe(revision + 1);
+});
+
+test("conclave del keeps its writes within the limit of 512 MiB, although its member accepts more", async () => {
+  await using large = await ProcessCluster.start({ flags: ["--max-request-keys=1000000"] });
+  await using client = await connect(large.endpoints, { timeout: "60s" });
+  // 13.7 MiB of keys, of which one write may delete 12.8.
+  for (const at of upTo(14)) await client.kv.put(`long/${at}/`.padEnd(1_000 * 1024, "-"), "");
+  const { revision } = await client.kv.put("other", "");
+  expect(await del("long/", large)).toMatchObject({ code: 0, stdout: "14\n" });
+  expect(await client.kv.getAll("long/")).toMatchObject({ count: 0, revision: revision + 2 });
 });
 
 test("beyond the limit, deleteAll deletes nothing, and conclave del works in pieces", async () => {

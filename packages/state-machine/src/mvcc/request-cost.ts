@@ -20,7 +20,7 @@ const BYTES_PER_KEY = 512;
  * Bytes of deleted keys that count as one deletion. They are in memory about four times, and each
  * member may accept its largest delete at the same moment.
  */
-const KEY_BYTES_PER_KEY = 128;
+export const KEY_BYTES_PER_KEY = 128;
 
 /**
  * Estimates a request's cost beyond its own size, from the current state, in units of one key deletion. Only work that cannot be split is

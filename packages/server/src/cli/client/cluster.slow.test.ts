@@ -76,6 +76,19 @@ test("status says that the cluster has no leader only if no member reports one",
   expect(beside.output).toMatch(/ leader .* ok\n.* no leader at this member, .*cause\n$/);
 });
 
+test("status fails if its endpoints belong to different clusters, even with the same cluster ID", async () => {
+  const servers = await Promise.all([runningMember(), runningMember()]);
+  const urls = servers.map(({ server }) => server.clientUrls[0]!);
+  const json = await runConclave("status", "--endpoints", urls.join(), "-w", "json");
+  const [first, second] = JSON.parse(json.output);
+  expect(first.clusterId).toBe(second.clusterId);
+  for (const flags of [[], ["--cluster"]]) {
+    const { code, output } = await runConclave("status", "--endpoints", urls.join(), ...flags);
+    expect(code).toBe(1);
+    for (const url of urls) expect(output).toContain(`a different cluster from ${url}`);
+  }
+});
+
 test("member add warns if the new member cannot reach a loopback peer URL", async () => {
   const { server } = await runningMember();
   const endpoints = ["--endpoints", server.clientUrls[0]!];

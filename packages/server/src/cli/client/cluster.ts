@@ -95,9 +95,25 @@ function withOwnErrors(statuses: readonly EndpointStatus[]): readonly EndpointSt
   return statuses.map((status) => ({ ...status, errors: status.errors.map(reworded) }));
 }
 
+/** A recovery keeps the cluster's ID, and clusters with the same settings share it. */
+function areApart(a: EndpointStatus, b: EndpointStatus): boolean {
+  return (["clusterId", "clusterIdentity"] as const).some(
+    (field) => a[field] !== undefined && b[field] !== undefined && a[field] !== b[field],
+  );
+}
+
+function withClusterErrors(statuses: readonly EndpointStatus[]): readonly EndpointStatus[] {
+  return statuses.map((status) => {
+    const other = statuses.find((each) => areApart(each, status));
+    if (other === undefined) return status;
+    const error = `belongs to a different cluster from ${other.endpoint}, so a lock can have a holder in each`;
+    return { ...status, errors: [...status.errors, error] };
+  });
+}
+
 /**
  * `conclave status`. Each endpoint is asked separately, so that it works without a quorum.
- * @returns the lines and warnings to print, and whether every member answered, has a leader and has no alarm
+ * @returns the lines and warnings to print, and whether all endpoints answered, belong to one cluster, have a leader and accept writes
  */
 export async function clusterStatus(
   args: ArgumentsOf<"status">,
@@ -125,11 +141,17 @@ export async function clusterStatus(
     const statuses = (await client.admin.members()).map(({ id, clientUrls: [url] }) =>
       url === undefined ? { endpoint: "-", id, errors: ["not started"] } : ask(url),
     );
-    return await Promise.all(statuses);
+    const members = await Promise.all(statuses);
+    // The list comes from one endpoint, and says nothing about the cluster of the others.
+    const unlisted = args.endpoints.filter((url) => !members.some((it) => it.endpoint === url));
+    const others = args.endpoints.length === 1 ? [] : await Promise.all(unlisted.map(ask));
+    const isForeign = (other: EndpointStatus): boolean =>
+      members.some((member) => areApart(member, other));
+    return [...members, ...others.filter(isForeign)];
   };
-  const statuses = withOwnErrors(
-    await (args.isWholeCluster ? askMembers() : Promise.all(args.endpoints.map(ask))),
-  );
+  const askEndpoints = (): Promise<EndpointStatus[]> => Promise.all(args.endpoints.map(ask));
+  const answers = await (args.isWholeCluster ? askMembers() : askEndpoints());
+  const statuses = withClusterErrors(withOwnErrors(answers));
   const all = statuses.map(({ findings = NO_FINDINGS }) => findings);
   const rows = statuses.map(({ findings = NO_FINDINGS, ...status }) => ({
     ...status,

@@ -1,9 +1,9 @@
 import { fstatSync } from "node:fs";
-import { ConclaveError, type KeyValue, type Target } from "@conclave/client";
-import { deleteInPieces, mayBeTooManyKeys } from "@conclave/client/internal";
+import { ConclaveError, type KeyValue } from "@conclave/client";
 import { exitCodes } from "../../process/exit.ts";
 import { UsageError } from "../usage.ts";
 import type { Connected } from "./context.ts";
+import { deletePrefix } from "./delete-prefix.ts";
 import { printedKey, printedValue } from "./stored-text.ts";
 
 /** `conclave put` */
@@ -22,14 +22,13 @@ export async function runGet({ client, args, print }: Connected<"get">): Promise
   return exitCodes.succeeded;
 }
 
-/** `conclave del`, which is atomic unless the member refuses to delete so many keys at once. */
+/** `conclave del` */
 export async function runDel({ client, args, print }: Connected<"del">): Promise<number> {
   const { target } = args;
-  const remove = async (keys: Target) => (await client.kv.deleteAll(keys)).deleted;
-  const deleted = await remove(target).catch((error: unknown) => {
-    if (!("prefix" in target) || !mayBeTooManyKeys(error)) throw error;
-    return deleteInPieces(client.kv, target.prefix, {}, remove);
-  });
+  const deleted =
+    "prefix" in target
+      ? await deletePrefix(client.kv, target.prefix)
+      : (await client.kv.deleteAll(target)).deleted;
   await print(String(deleted));
   return exitCodes.succeeded;
 }
