@@ -120,6 +120,14 @@ groups:
           severity: critical
         annotations:
           summary: Keys and leases fill {{ $value | humanizePercentage }} of the index of {{ $labels.instance }}.
+      # The index has room for a moment after each compaction.
+      - alert: ConclaveIndexFull
+        expr: max_over_time(conclave_index_full{job=~".*(conclave|etcd).*"}[1m]) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: The index of {{ $labels.instance }} is full, so it refuses plain writes.
       - alert: ConclaveSpaceNotReclaimed
         expr: conclave_store_disk_bytes{job=~".*(conclave|etcd).*"} > 2 * etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*(conclave|etcd).*"} + 256 * 1024 * 1024
         for: 15m

@@ -18,6 +18,7 @@ import type { LeaseEnd, LeaseObserver, Lessor } from "./lessor.ts";
 import type { ClusterMember, MembershipCommand } from "./member-directory.ts";
 import type { Changes } from "./mvcc/changes.ts";
 import { CompactionSweep, KeyValueHash } from "./mvcc/compaction.ts";
+import { type IndexEffect, indexEffectOf } from "./mvcc/index-effect.ts";
 import { checkReadRevision, keyRangeOf } from "./mvcc/key-range.ts";
 import { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 import { RequestCosts } from "./mvcc/request-cost.ts";
@@ -235,6 +236,11 @@ export class StateMachine {
     creditedElsewhere?: ReadonlySet<ByteString>,
   ): Footprint {
     return footprintOf(this.#state.mvcc, rights, request, creditedElsewhere);
+  }
+
+  /** See {@link indexEffectOf}. */
+  indexEffectOf(request: PutRequest | TxnRequest): IndexEffect {
+    return indexEffectOf(this.#state.mvcc, request);
   }
 
   /** The number of leases that were granted to a user while it had limits. */

@@ -205,6 +205,12 @@ const CASES: readonly Case[] = [
     { conclave_index_limit_bytes: steady(100), conclave_index_bytes: steady(90) },
   ),
   when(
+    "IndexFull",
+    "conclave_index_full",
+    [steady(1), steady(0)],
+    "The index of m1 is full, so it refuses plain writes.",
+  ),
+  when(
     "SpaceNotReclaimed",
     "conclave_store_disk_bytes",
     [steady(2 ** 30), steady(2 ** 29)],

@@ -4,7 +4,9 @@
 import { type Client, connect, op } from "@conclave/client";
 import { expect, test, vi } from "vitest";
 import { builtRelease } from "../../support/built-release.ts";
+import { eventually } from "../../support/eventually.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
+import { RawClient } from "../../support/raw-client.ts";
 import { releaseIndex } from "../../support/releases.mjs";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer } from "../../support/tools.ts";
@@ -45,26 +47,64 @@ test("keys are accepted up to the limit, and again after deletes have made room"
   await fill(client, KEYS_MAX - 1);
   await client.kv.put(keyOf(KEYS_MAX - 1), "");
   await expect(client.kv.put(keyOf(KEYS_MAX), "")).rejects.toMatchObject(FULL);
-  await expect(client.leases.grant("1m")).rejects.toMatchObject(FULL);
-  await alarmsOf(client).toHaveLength(1);
+  const metrics = async () => (await fetch(`${deployment.urls[0]}/metrics`)).text();
+  expect(await metrics()).toMatch(/^conclave_index_full 1$/m);
+  await expect.poll(() => deployment.members[0]!.log(), SOON).toContain("refusing plain writes");
+  expect(await client.admin.alarms()).toEqual([]);
 
   const args = [conclaveServer.path, "status", "--endpoints", deployment.endpoints.join()];
   const { code, stdout } = await runCommand(process.execPath, args);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/ \d+ +[\d.]+ [MG]iB +[\d.]+ [MG]iB +100% of 8 MiB .*NOSPACE/);
+  expect(stdout).toMatch(/ \d+ +[\d.]+ [MG]iB +[\d.]+ [MG]iB +100% of 8 MiB .*the index is full/);
   expect(deployment.members[0]!.log()).toMatch(/memory limits.*keysMax.*indexBytesMax\W+8388608/);
 
   expect(await client.kv.count("seen/")).toBe(KEYS_MAX);
   await client.kv.deleteAll("seen/");
-  await alarmsOf(client).toEqual([]);
-  await client.kv.put("first", "");
+  await eventually(() => client.kv.put("first", ""), SOON.timeout);
   // The deleted keys leave the index once a later revision is compacted.
-  const metrics = async () => (await fetch(`${deployment.urls[0]}/metrics`)).text();
   await expect.poll(metrics, SOON).toMatch(/^conclave_index_bytes \d\d$/m);
   await fill(client, KEYS_MAX - 10);
 });
 
-test("leases fill the index too, and its holders can still renew and release", async () => {
+test("a backlog that fills the index stops no coordination, and drains", async () => {
+  await using deployment = await ProcessCluster.start({ flags: ["--max-index-bytes=1048576"] });
+  await using producer = await clientOf(...deployment.endpoints);
+  const jobs = Array.from({ length: 100 }, (_, at) => at);
+  const addForever = async (): Promise<void> => {
+    for (;;) await producer.queue("mails").addAll(jobs);
+  };
+  await expect(addForever()).rejects.toMatchObject({ code: "NO_SPACE" });
+
+  await using client = await clientOf(...deployment.endpoints);
+  await client.locks.request("account", async (lock) => {
+    await expect(lock.kv.put("guarded", "")).rejects.toMatchObject({ code: "NO_SPACE" });
+  });
+  await using _term = await client.election("billing").campaign();
+  await using _instance = await client.services.register("api", {
+    addr: deployment.members[0]!.endpoint,
+  });
+  // As etcd's clients lock and campaign.
+  using raw = new RawClient(deployment.members[0]!.endpoint);
+  const { ID: lease } = await raw.call("Lease.LeaseGrant", { TTL: 600 });
+  await raw.call("Lock.Lock", { name: "theirs", lease });
+  await raw.call("Election.Campaign", { name: "leader", lease });
+  expect(await client.admin.alarms()).toEqual([]);
+
+  await using _worker = client.queue("mails").work(async () => {}, { concurrency: 50 });
+  await expect.poll(() => client.queue("mails").counts(), SOON).toMatchObject({ waiting: 0 });
+  await eventually(() => client.kv.put("plain", ""), SOON.timeout);
+  expect(deployment.members[0]!.log()).not.toContain("NOSPACE");
+});
+
+test("a burst of plain writes leaves the reserve to coordination", async () => {
+  await using deployment = await ProcessCluster.start({ flags: ["--max-index-bytes=1048576"] });
+  await using client = await clientOf(...deployment.endpoints);
+  await Promise.allSettled(Array.from({ length: 2_000 }, (_, at) => client.kv.put(keyOf(at), "")));
+  await client.locks.request("account", () => {});
+  expect(await client.admin.alarms()).toEqual([]);
+});
+
+test("leases fill the index and its reserve too, and its holders can still renew and release", async () => {
   await using deployment = await ProcessCluster.start({ flags: ["--max-index-bytes=1048576"] });
   await using client = await clientOf(...deployment.endpoints);
   const lock = await client.locks.acquire("held");
@@ -73,8 +113,8 @@ test("leases fill the index too, and its holders can still renew and release", a
     for (;;) leaseIds.push((await client.leases.grant("1h")).leaseId);
   };
   await expect(grantAll()).rejects.toMatchObject({ code: "NO_SPACE" });
-  expect(leaseIds.length).toBeGreaterThan(2_000);
-  expect(leaseIds.length).toBeLessThan(2_048);
+  expect(leaseIds.length).toBeGreaterThan(2_048);
+  expect(leaseIds.length).toBeLessThan(2_048 + 128);
 
   await alarmsOf(client).toHaveLength(1);
   await client.leases.keepAliveOnce(leaseIds[0]!);

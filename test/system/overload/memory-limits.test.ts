@@ -125,8 +125,36 @@ limitTest("watchers that read do not wait for 100 that hang", async (run) => {
   }
 });
 
-limitTest("all limits are reached at once, beside a full index", async (run) => {
-  await grantAll(run, 1);
+/** Writes that are in progress when the alarm is raised get its error. */
+const FULL = /--max-index-bytes|database space exceeded/;
+const fillReserve = (run: LimitedRun): Promise<void> =>
+  putAll(run, KEYS_MAX, (at) => ({ key: keyAt("reserve", at), lease: leaseAt(1) }));
+
+limitTest(
+  "a million small keys fit, and the history of long leased keys is bounded",
+  async (run) => {
+    await grantAll(run, 2);
+    const smallAt = (at: number) => ({ key: keyAt("small".padEnd(29, "-"), at) });
+    await run.phase("a million keys", () => putAll(run, 1_000_000, smallAt), ONE_LARGE_WRITE);
+    const longAt = (at: number) => Buffer.from(`lock/${at}/`.padEnd(100_000, "-"));
+    const cycleAt = (at: number) => ({
+      success: [
+        { requestPut: { key: longAt(at + 1), lease: leaseAt(0) } },
+        { requestDeleteRange: { key: longAt(at) } },
+      ],
+    });
+    const churn = () => expect(run.send(KV.Txn, 100_000, cycleAt, 4)).rejects.toThrow(FULL);
+    await run.phase("history", churn, ONE_LARGE_WRITE);
+    const fill = async (): Promise<void> => {
+      await eventually(() => run.send(KV.Txn, 1, () => cycleAt(-2)), 120_000);
+      await expect(fillReserve(run)).rejects.toThrow(FULL);
+    };
+    await run.phase("reserve", fill, ONE_LARGE_WRITE);
+  },
+);
+
+limitTest("all limits are reached at once, beside a full index and reserve", async (run) => {
+  await grantAll(run, 2);
   // The events of each delete are just within their limit.
   const value = randomBytes(220);
   await putAll(run, KEYS_MAX, (at) => ({ key: keyAt("app/plain", at), value }));
@@ -138,6 +166,7 @@ limitTest("all limits are reached at once, beside a full index", async (run) => 
     async () => {
       await run.send(KV.Txn, 4, () => copiesOf("large", 16), 1);
       await expect(fill()).rejects.toThrow("--max-index-bytes");
+      await expect(fillReserve(run)).rejects.toThrow(FULL);
     },
     ONE_LARGE_WRITE,
   );

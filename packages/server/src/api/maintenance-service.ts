@@ -99,6 +99,7 @@ async function status(member: Member, options: MaintenanceOptions): Promise<Uint
     const name = type === AlarmType.NOSPACE ? "NOSPACE" : "CORRUPT";
     errors.push(`memberID:${memberID} alarm:${name} `);
   }
+  if (member.health.index.isFull) errors.push("the index is full, so plain writes are refused");
   return StatusResponse.encode({
     header: member.state.header(machine.revision),
     version: options.version.text,

@@ -5,7 +5,12 @@ import type { MetricsRegistry } from "../observe/metrics.ts";
 export function registerCapacityMetrics(
   registry: MetricsRegistry,
   capacity: Capacity,
-  used: { connections(): number; indexBytes(): number; requiredIndexBytes(): number },
+  used: {
+    connections(): number;
+    indexBytes(): number;
+    requiredIndexBytes(): number;
+    isIndexFull(): boolean;
+  },
   limits: MemoryLimits,
 ): void {
   registry.gauge("conclave_client_connections", "Open client connections.", used.connections);
@@ -31,8 +36,11 @@ export function registerCapacityMetrics(
   );
   registry.gauge(
     "conclave_index_limit_bytes",
-    "Size of the index at which writes are refused.",
+    "Size of the index at which plain writes are refused.",
     () => limits.indexBytesMax,
+  );
+  registry.gauge("conclave_index_full", "1 while the index refuses plain writes.", () =>
+    Number(used.isIndexFull()),
   );
   registry.gauge(
     "conclave_write_limit_keys",

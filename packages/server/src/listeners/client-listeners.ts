@@ -92,11 +92,11 @@ export class ClientListeners {
     registerAdmissionMetrics(metrics, clientApi.services.admission);
     registerUserMetrics(metrics, member.limits);
     const { index } = member.health;
-    const keepsHistory = config.historyRetention.kind === "everything";
     const used = {
       connections: () => options.slots.clientCount,
       indexBytes: () => index.sizeBytes,
-      requiredIndexBytes: () => index.sizeBytes - (keepsHistory ? 0 : index.historyBytes),
+      requiredIndexBytes: () => index.requiredBytes,
+      isIndexFull: () => index.isFull,
     };
     registerCapacityMetrics(metrics, capacity, used, limitsInForce(config, capacity.limits));
     const { machine } = member.state;

@@ -57,7 +57,7 @@ export class Member {
     const consensus = new Consensus(options, raft, state, peers, slowRequests);
     const leases = new Leases(options, state, consensus, peers);
     const health = new Health(options, state, consensus, peers);
-    const limits = new Limits(options, state.machine, health.quota);
+    const limits = new Limits(options, state.machine, health.quota, health.index);
     const membership = new Membership(options, state, consensus, peers);
     consensus.setListeners([leases, health, limits, state, membership]);
     state.setListeners([leases, health, limits, membership]);

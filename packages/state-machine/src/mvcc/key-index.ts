@@ -7,7 +7,7 @@ import { NO_SLOT, RevisionTable, ROW_BYTES } from "./revision.ts";
 const KEY_OVERHEAD_BYTES = 13;
 const SPARE_FACTOR = 1.5;
 
-function memoryBytesOf(revisionCount: number, keyCount: number, keyBytes: number): number {
+export function memoryBytesOf(revisionCount: number, keyCount: number, keyBytes: number): number {
   const packedBytes = keyBytes + keyCount * KEY_OVERHEAD_BYTES;
   return revisionCount * ROW_BYTES + Math.ceil(packedBytes * SPARE_FACTOR);
 }

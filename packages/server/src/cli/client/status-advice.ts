@@ -90,7 +90,7 @@ export function warningsFor(
     numberIn(metrics, "conclave_index_limit_bytes");
   if (indexPart > INDEX_WARNING_PART) {
     warnings.push(
-      `keys and leases fill ${Math.floor(100 * indexPart)}% of the index of ${endpoint}, and writes are refused at 100%; delete keys, or add memory`,
+      `keys and leases fill ${Math.floor(100 * indexPart)}% of the index of ${endpoint}, and plain writes are refused at 100%; drain queues, delete keys, or add memory`,
     );
   }
   // One member with a schedule is enough, and etcd has no schedules.

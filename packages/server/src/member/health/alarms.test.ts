@@ -24,7 +24,7 @@ function quotaOf(bytesMax: number, hasReserve = true, space: DiskSpace | null = 
   const quota = new Quota({
     machine,
     bytesMax,
-    index: new IndexSpace(machine, Number.POSITIVE_INFINITY),
+    index: new IndexSpace(machine, { bytesMax: Number.POSITIVE_INFINITY }),
     raiseAlarm: () => (alarms += 1),
     hasReserve: () => hasReserve,
     diskSpace: () => space,

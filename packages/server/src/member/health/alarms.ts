@@ -81,8 +81,8 @@ interface QuotaOptions {
 }
 
 /**
- * Refuses a request that would exceed the space quota, or that finds the index full, before it is
- * proposed. Deletes, reads and compactions always pass, because they are needed to free space.
+ * Refuses a request that would exceed the space quota, or that finds the reserve of the index
+ * used up, before it is proposed. Deletes, reads and compactions always pass, because they are needed to free space.
  * While the NOSPACE alarm is raised for any member, all members refuse, except for the outcomes of
  * work that has started.
  */
@@ -151,13 +151,13 @@ export class Quota {
     }
     const { machine, index, raiseAlarm } = this.#o;
     const isRaised = machine.isAlarmActive(AlarmType.NOSPACE);
-    const isForIndex = isRaised ? !index.hasRoom : index.isFull;
+    const isForIndex = isRaised ? !index.hasReserveRoom : index.isExhausted;
     if (!isRaised) raiseAlarm(isForIndex ? "index" : "quota");
     return isForIndex ? index.refusal : EtcdErrors.noSpace;
   }
 
   #fits(costBytes: number): boolean {
-    const isFull = this.#o.machine.isAlarmActive(AlarmType.NOSPACE) || this.#o.index.isFull;
+    const isFull = this.#o.machine.isAlarmActive(AlarmType.NOSPACE) || this.#o.index.isExhausted;
     return !isFull && this.#o.machine.sizeBytes + costBytes < this.#o.bytesMax;
   }
 }

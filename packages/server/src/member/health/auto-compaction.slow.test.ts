@@ -42,7 +42,7 @@ class Compacted {
     const options = {
       machine: this.machine,
       retention,
-      index: new IndexSpace(this.machine, indexBytesMax),
+      index: new IndexSpace(this.machine, { bytesMax: indexBytesMax }),
       roomBytes: () => this.roomBytes,
       diskSpace: () => this.diskSpace,
       isReclaiming: () => this.isReclaiming,

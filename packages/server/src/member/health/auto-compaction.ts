@@ -142,7 +142,7 @@ export class AutoCompaction {
     if (isReclaiming()) this.#reclaimingMs = nowMs;
     const space = nowMs - this.#reclaimingMs < DISK_READING_MS ? null : diskSpace();
     const quota = quotaPressure(use, roomBytes(), isAlarmWaitingFor("quota"));
-    const index = this.#o.index.pressure(isAlarmWaitingFor("index"));
+    const index = this.#o.index.pressure;
     if (space === null) return { quota, index, disk: "none" };
     return { quota, index, disk: this.#diskPressure.next(use, space, isAlarmWaitingFor("disk")) };
   }

@@ -10,11 +10,11 @@ import type { Peers } from "../peers/peers.ts";
 import { DiskSpaceWatch } from "../resources/disk-space.ts";
 import { IndexSpace } from "../resources/index-space.ts";
 import { SpaceAlarm, volatileMark } from "../resources/space-alarm.ts";
-import { headroomOf, isWellBelowQuota } from "../resources/space-pressure.ts";
+import { isWellBelowQuota } from "../resources/space-pressure.ts";
 import type { MemberState, StateListener } from "../state/state.ts";
 import { ClusterAlarms, Quota } from "./alarms.ts";
 import { AutoCompaction } from "./auto-compaction.ts";
-import { logLargestPrefixes } from "./largest-prefixes.ts";
+import { SpaceLog } from "./space-log.ts";
 import { STALLED, StallMonitor } from "./stall-monitor.ts";
 import { StateCheck } from "./state-check.ts";
 import { DiskWatchdog, LeaderWatch, LoopWatchdog, TermWatch } from "./watchdogs.ts";
@@ -41,6 +41,7 @@ export class Health implements ConsensusListener, StateListener {
   readonly #peers: Peers;
   readonly #alarms: ClusterAlarms;
   readonly #spaceAlarm: SpaceAlarm;
+  readonly #spaceLog: SpaceLog;
   readonly #disk: DiskWatchdog;
   readonly #leader: LeaderWatch;
   /** Null if free space is not monitored. */
@@ -68,11 +69,13 @@ export class Health implements ConsensusListener, StateListener {
       machine,
       propose: (kind, body, waiter) => consensus.propose(kind, body, waiter, true),
     });
-    this.index = new IndexSpace(
-      machine,
-      options.indexBytesMax ?? Infinity,
-      options.capacity?.heapBytesMax,
-    );
+    this.index = new IndexSpace(machine, {
+      bytesMax: options.indexBytesMax ?? Infinity,
+      keepsHistory: options.historyRetention?.kind === "everything",
+      memoryBytes: options.capacity?.memoryBytes,
+      heapBytesMax: options.capacity?.heapBytesMax,
+    });
+    this.#spaceLog = new SpaceLog(machine, this.index, options);
     this.#spaceAlarm = this.#makeSpaceAlarm();
     this.quota = new Quota({
       machine,
@@ -189,35 +192,15 @@ export class Health implements ConsensusListener, StateListener {
   #watchIndex(): void {
     const { machine } = this.#state;
     this.index.onTick();
-    if (!this.index.isFull || machine.isAlarmActive(AlarmType.NOSPACE)) return;
+    if (machine.isLoaded) this.#spaceLog.onTick();
+    if (!this.index.isExhausted || machine.isAlarmActive(AlarmType.NOSPACE)) return;
     // A member that catches up applies entries faster than it sweeps the compactions among them.
     if (!machine.isLoaded || machine.needsCompaction) return;
     if (this.#consensus.raft.leader !== 0n) this.#raiseNoSpace("index");
   }
 
   #raiseNoSpace(cause: "quota" | "index"): void {
-    if (!this.#spaceAlarm.raise(cause)) return;
-    const { historyRetention, quotaBytes, logger } = this.#o;
-    const { machine } = this.#state;
-    const remedy =
-      historyRetention?.kind === "everything"
-        ? "delete keys with `conclave del` and then run `conclave compaction`"
-        : "delete keys with `conclave del`";
-    const event = cause === "quota" ? "space quota exceeded" : "the index is full";
-    const raising = `${event}; raising the NOSPACE alarm, which refuses writes: ${remedy}`;
-    const ending = (bytesMax: number): string =>
-      `This member will disarm the alarm once ${Math.ceil(headroomOf(bytesMax) / 1024)} KiB of the ${cause} are free`;
-    if (cause === "quota") {
-      const { sizeBytes, historyBytes } = machine;
-      const fields = { quotaBytes, sizeBytes, historyBytes };
-      logger.warn(`${raising}, or raise --quota-backend-bytes. ${ending(quotaBytes)}`, fields);
-    } else {
-      const { bytesMax: indexBytesMax, sizeBytes: indexBytes, historyBytes } = this.index;
-      const { keyCount, leaseCount } = machine;
-      const fields = { indexBytesMax, indexBytes, historyBytes, keyCount, leaseCount };
-      logger.warn(`${raising}, or add memory. ${ending(indexBytesMax)}`, fields);
-    }
-    logLargestPrefixes(machine, event, this.#o);
+    if (this.#spaceAlarm.raise(cause)) this.#spaceLog.onAlarm(cause);
   }
 
   /** With the log on a volume that works, Raft does not notice that its leader applies nothing. */
@@ -281,7 +264,7 @@ export class Health implements ConsensusListener, StateListener {
       clear: () => void this.#alarms.clear(AlarmType.NOSPACE, id),
       hasRoom: (cause) => {
         if (cause === "disk") return this.#diskSpace?.hasRoom ?? true;
-        if (cause === "index") return this.index.hasRoom;
+        if (cause === "index") return this.index.hasReserveRoom;
         return isWellBelowQuota(machine.sizeBytes, quotaBytes);
       },
       logger,

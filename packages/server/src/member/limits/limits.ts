@@ -1,5 +1,10 @@
 import type { ByteString } from "@conclave/base";
-import type { Footprint, StateMachine, WatchStream } from "@conclave/state-machine";
+import {
+  errorOfRefusal,
+  type Footprint,
+  type StateMachine,
+  type WatchStream,
+} from "@conclave/state-machine";
 import {
   DecodeError,
   type EtcdError,
@@ -12,6 +17,7 @@ import { rateLimited } from "../../observe/rate-limited.ts";
 import type { Quota } from "../health/alarms.ts";
 import type { MemberOptions } from "../member-options.ts";
 import type { ProposalWaiter } from "../requests/proposer.ts";
+import type { IndexSpace } from "../resources/index-space.ts";
 import { Account, type AccountOptions } from "./account.ts";
 
 /**
@@ -34,20 +40,23 @@ const DELETIONS_PER_SECOND_MIN = 1_000;
  */
 const HISTORY_TO_FREE_RATIO = 7;
 
+const NO_USER = "" as ByteString;
+
 export type LimitsOptions = Pick<MemberOptions, "clock" | "defer" | "logger" | "quotaBytes">;
 
 /**
  * Enforces the limits of users. Requests are checked before they are proposed, so refusals are not in the log and members cannot disagree
  * about them. Each member counts only its own requests in flight.
  *
- * The `check` methods for writes check the space quota after the user's limits, because a user at
- * its limit must not raise the alarm. They return the waiter to propose with, or null after
+ * The `check` methods for writes check the quota and the index after the user's limits, because a
+ * user at its limit must not raise the alarm. They return the waiter to propose with, or null after
  * rejecting `waiter`.
  */
 export class Limits {
   readonly #o: LimitsOptions;
   readonly #machine: StateMachine;
   readonly #quota: Quota;
+  readonly #index: IndexSpace;
   readonly #accountOptions: AccountOptions;
   #accounts = new Map<ByteString, Account>();
   /** Tracked for all users, because a limit may be set later. */
@@ -56,10 +65,11 @@ export class Limits {
   #usersRevision = 0;
   #isCounting = false;
 
-  constructor(options: LimitsOptions, machine: StateMachine, quota: Quota) {
+  constructor(options: LimitsOptions, machine: StateMachine, quota: Quota, index: IndexSpace) {
     this.#o = options;
     this.#machine = machine;
     this.#quota = quota;
+    this.#index = index;
     this.#accountOptions = {
       clock: options.clock,
       logger: rateLimited(options.logger, options.clock),
@@ -91,7 +101,8 @@ export class Limits {
   ): ProposalWaiter | null {
     const account = this.#accountOf(waiter.user);
     const allowed = account ? this.#checkWrite(account, request, waiter) : waiter;
-    return allowed && unlessRefused(allowed, this.#quota.check(requestBytes));
+    const fitting = allowed && unlessRefused(allowed, this.#quota.check(requestBytes));
+    return fitting && this.#checkIndex(request, fitting);
   }
 
   checkTxn(
@@ -101,7 +112,8 @@ export class Limits {
   ): ProposalWaiter | null {
     const account = this.#accountOf(waiter.user);
     const allowed = account ? this.#checkWrite(account, request, waiter) : waiter;
-    return allowed && unlessRefused(allowed, this.#quota.checkTxn(request, requestBytes));
+    const fitting = allowed && unlessRefused(allowed, this.#quota.checkTxn(request, requestBytes));
+    return fitting && this.#checkIndex(request, fitting);
   }
 
   /** @param id 0n: the member chooses one */
@@ -158,6 +170,26 @@ export class Limits {
 
   #accountOf(user: ByteString | undefined): Account | undefined {
     return user && this.#machine.users.limits.size > 0 ? this.accounts.get(user) : undefined;
+  }
+
+  #checkIndex(request: PutRequest | TxnRequest, waiter: ProposalWaiter): ProposalWaiter | null {
+    const index = this.#index;
+    if (!index.isNearlyFull) return waiter;
+    const { hasPut, isCoordination, addedBytes } = this.#machine.indexEffectOf(request);
+    if (hasPut && !index.admits(isCoordination))
+      return unlessRefused(waiter, this.#denial(request, waiter) ?? index.refusal);
+    if (addedBytes === 0) return waiter;
+    return pending(waiter, (sign) => {
+      index.pendingBytes += sign * addedBytes;
+    });
+  }
+
+  /** Takes precedence over a refusal that would reveal whether another user's keys exist. */
+  #denial(request: PutRequest | TxnRequest, { user }: ProposalWaiter): EtcdError | null {
+    const denied = this.#machine.users.refusal(user ?? NO_USER, (rights) =>
+      "compare" in request ? rights.mayRunTxn(request, () => []) : rights.mayPut(request, () => []),
+    );
+    return denied === null ? null : errorOfRefusal(denied);
   }
 
   #checkWrite(

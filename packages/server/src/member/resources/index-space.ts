@@ -11,7 +11,34 @@ import {
 /** The fraction of V8's heap limit that leases may take. */
 const LEASES_HEAP_PART = 1 / 2;
 
-/** The index of keys, history and leases, measured against this member's limit for it. */
+/** The fraction of the limit that coordination may use beyond it. */
+const RESERVE_PART = 1 / 16;
+/** The fraction of the reserve that must be free for the alarm to end. */
+const RESERVE_HEADROOM_PART = 1 / 4;
+/**
+ * The fraction of the reserve that a member lets the plain writes in progress take. They are
+ * checked before they are applied, so a burst would otherwise leave no reserve to drain it.
+ */
+const RESERVE_OVERSHOOT_PART = 1 / 8;
+/** More than the writes in progress can add. Further from the limit, no write is examined. */
+const NEAR_BYTES = 64 * 1024 ** 2;
+/** The last seconds of history are never compacted, so they need a limit: this fraction of the memory. */
+const MEMORY_PART_MAX = 3 / 8;
+
+export interface IndexSpaceOptions {
+  /** Infinity: none. */
+  readonly bytesMax: number;
+  /** Whether automatic compaction is off. */
+  readonly keepsHistory?: boolean | undefined;
+  readonly memoryBytes?: number | undefined;
+  readonly heapBytesMax?: number | undefined;
+}
+
+/**
+ * The index of keys, history and leases, measured against this member's limit for it. At the limit,
+ * plain writes are refused. Coordination continues in a reserve, because draining a queue takes
+ * leases and puts. Only an exhausted reserve raises the alarm.
+ */
 export class IndexSpace {
   /** Infinity: none. */
   readonly bytesMax: number;
@@ -24,8 +51,20 @@ export class IndexSpace {
   #fullBytes: number;
   /** The compaction after which `#fullBytes` was computed. */
   #compactRevision = -1;
+  readonly #keepsHistory: boolean;
+  readonly #reserveBytes: number;
+  readonly #overflowBytes: number;
+  /** The smallest size since the start. History that was loaded is in memory already. */
+  #smallestBytes = Number.POSITIVE_INFINITY;
+  /** What the writes in progress will add without a lease. Counted only while {@link isNearlyFull}. */
+  pendingBytes = 0;
 
-  constructor(machine: StateMachine, bytesMax: number, heapBytesMax: number = Infinity) {
+  constructor(machine: StateMachine, options: IndexSpaceOptions) {
+    const { bytesMax, memoryBytes = Infinity, heapBytesMax = Infinity } = options;
+    this.#keepsHistory = options.keepsHistory ?? false;
+    this.#reserveBytes = bytesMax === Infinity ? 0 : Math.floor(RESERVE_PART * bytesMax);
+    // The default limit is a quarter of the memory. A flag above that raises this one in proportion.
+    this.#overflowBytes = MEMORY_PART_MAX * Math.max(memoryBytes, 4 * bytesMax);
     this.#machine = machine;
     this.bytesMax = bytesMax;
     this.#fullBytes = bytesMax;
@@ -48,6 +87,16 @@ export class IndexSpace {
     return this.#machine.indexHistoryBytes;
   }
 
+  /** The part of the size that automatic compaction cannot remove. */
+  get requiredBytes(): number {
+    return this.sizeBytes - (this.#keepsHistory ? 0 : this.historyBytes);
+  }
+
+  get isNearlyFull(): boolean {
+    return this.sizeBytes + NEAR_BYTES >= this.bytesMax;
+  }
+
+  /** Whether plain writes are refused. */
   get isFull(): boolean {
     return this.sizeBytes >= this.#fullBytes;
   }
@@ -57,9 +106,32 @@ export class IndexSpace {
     return this.sizeBytes + headroomOf(this.bytesMax) <= this.#fullBytes;
   }
 
-  /** @param isRefusing whether the alarm waits for room in the index */
-  pressure(isRefusing: boolean): SpacePressure {
-    return indexPressure(this, this.bytesMax, isRefusing);
+  /** Whether the reserve is used up, which raises the alarm. */
+  get isExhausted(): boolean {
+    return this.#reserveFreeBytes <= 0;
+  }
+
+  /** Whether enough of the reserve is free that the alarm would not return at once. */
+  get hasReserveRoom(): boolean {
+    return this.#reserveFreeBytes >= RESERVE_HEADROOM_PART * this.#reserveBytes;
+  }
+
+  get #reserveFreeBytes(): number {
+    return this.#fullBytes + this.#reserveBytes - this.requiredBytes;
+  }
+
+  /** Whether a write that puts keys is accepted, unless the alarm is raised. */
+  admits(isCoordination: boolean): boolean {
+    if (isCoordination) {
+      const floorBytes = Math.max(this.#fullBytes, this.#smallestBytes);
+      return this.sizeBytes < Math.max(this.#overflowBytes, floorBytes + this.#reserveBytes);
+    }
+    const overshootBytes = this.requiredBytes + this.pendingBytes - this.#fullBytes;
+    return !this.isFull && overshootBytes < RESERVE_OVERSHOOT_PART * this.#reserveBytes;
+  }
+
+  get pressure(): SpacePressure {
+    return indexPressure(this, this.bytesMax);
   }
 
   /**
@@ -68,6 +140,7 @@ export class IndexSpace {
    */
   onTick(): void {
     const { isLoaded, needsCompaction, compactRevision, revision } = this.#machine;
+    if (isLoaded) this.#smallestBytes = Math.min(this.#smallestBytes, this.sizeBytes);
     if (!isLoaded || needsCompaction || compactRevision === this.#compactRevision) return;
     this.#compactRevision = compactRevision;
     const { sizeBytes, historyBytes, bytesMax } = this;

@@ -72,10 +72,10 @@ export function quotaPressure(
 }
 
 /** Like {@link quotaPressure}. Deletes enlarge a full index, so its history is always bounded. */
-export function indexPressure(use: Use, bytesMax: number, isRefusing: boolean): SpacePressure {
+export function indexPressure(use: Use, bytesMax: number): SpacePressure {
   const { sizeBytes, historyBytes } = use;
   const isOverfull = sizeBytes >= bytesMax && historyBytes >= INDEX_HISTORY_PART_MAX * bytesMax;
-  return isOverfull ? "critical" : pressureOf(use, bytesMax, isRefusing, CRITICAL_FACTOR_OF_INDEX);
+  return isOverfull ? "critical" : pressureOf(use, bytesMax, false, CRITICAL_FACTOR_OF_INDEX);
 }
 
 function pressureOf(
