@@ -35,6 +35,10 @@ test.each<[string, TxnRequestInit]>([
   ["a put on a lease", { success: [put("new", LEASED)] }],
   ["a put that keeps a lease", { success: [put("lock", { ignoreLease: true })] }],
   ["a put on a lease that also updates a key", { success: [put("new", LEASED), put("old")] }],
+  [
+    "a request of the lock service",
+    { success: [put("new", LEASED)], failure: [put("new", { ignoreLease: true })] },
+  ],
   ["a move", { success: [del("old"), put("new")] }],
   ["a move of a range", { success: [del("a", "z"), put("~1"), put("~2")] }],
   ["an outcome", { compare: marked(OUTCOME_VERSION), success: [put("new")] }],

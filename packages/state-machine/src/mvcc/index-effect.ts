@@ -48,10 +48,13 @@ export function indexEffectOf(store: MvccStore, request: PutRequest | TxnRequest
 const isFinishing = (version: number | null | undefined): boolean =>
   version === WRITE_PURPOSE_VERSIONS.finishing || version === OUTCOME_VERSION;
 
-function ofPut(store: MvccStore, { key, lease, ignoreLease }: PutRequest): Counts {
+function ofPut(store: MvccStore, put: PutRequest): Counts {
+  const { key, lease, ignoreLease, ignoreValue } = put;
   const name = byteStringOf(key);
   const isLeased = lease !== 0n || (ignoreLease && store.leases.leaseOf(name) !== 0n);
-  const isAdded = !isLeased && store.index.liveAt(name, store.revision) === NO_SLOT;
+  // These two fail for an absent key. The lock service has such a put in its other branch.
+  const mayAdd = !isLeased && !ignoreLease && !ignoreValue;
+  const isAdded = mayAdd && store.index.liveAt(name, store.revision) === NO_SLOT;
   return {
     addedBytes: isAdded ? memoryBytesOf(1, 1, key.length) : 0,
     addedKeys: Number(isAdded),
