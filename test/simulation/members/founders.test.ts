@@ -154,15 +154,14 @@ test("a recreated founder that is the last with data rejects the others", async 
 
 test("a rejected founder still approves the founder that completes the majority", async () => {
   const { founders, first, second, pending } = await withPendingFounder();
-  founders.separate(first, pending);
   founders.start(pending);
-  await founders.pass(1_000);
-  // Only the second has met both others. It votes for itself, which is not enough.
-  second.node!.consensus.raft.campaign();
-  await founders.pass(3_000);
+  await founders.pass(5_000, () => [first, second].every(({ node }) => !node!.peers.isFounding));
+  pending.kill();
+  expect(await founders.pass(10_000, () => first.isReady && second.isReady)).toBe(true);
   founders.recreate(first);
-  founders.small.cluster.network.heal();
-  await founders.pass(2_000);
+  founders.start(pending);
+  await founders.pass(3_000);
+  expect(pending.node!.peers.isFounding).toBe(true);
   founders.start(first);
   expect(await founders.pass(10_000, () => second.isReady && pending.isReady)).toBe(true);
 });
