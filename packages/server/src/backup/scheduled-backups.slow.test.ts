@@ -22,9 +22,13 @@ test(
   async () => {
     const directory = await temporaryDirectory();
     const others = ["default-notes.db", "other-2026-01-01T00-00-00.000Z.db"];
+    // A member without data does not start beside backups.
+    const dataDirectory = await temporaryDirectory();
+    await (await runningMember({ dataDirectory })).server.close();
     for (const name of others) await writeFile(join(directory, name), "");
     await writeFile(join(directory, "default-2026-01-01T00-00-00.000Z.db.part"), "left behind");
     const { call, server } = await runningMember({
+      dataDirectory,
       snapshotScheduleMs: 300,
       snapshotDirectory: directory,
       snapshotKeep: 2,
