@@ -49,7 +49,7 @@ function notPassedInQuickSuite(): RegExp {
     .flatMap((file) => file.tests);
   const passed = new Set(tests.map(({ name }) => name));
   for (const { name, state } of tests) if (state !== "passed") passed.delete(name);
-  const literals = [...passed].map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+  const literals = [...passed].map(RegExp.escape);
   return new RegExp(`^(?!(?:${literals.join("|")})$)`);
 }
 

@@ -5,7 +5,6 @@
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { CommandFailed, main, readJson, root, run } from "./commands.mjs";
 import { builtEntries, PUBLISHED } from "./entries.mjs";
@@ -160,7 +159,7 @@ function takeBundledFiles(dist) {
     .map(([file]) => resolve(dist, "..", file));
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   await main(async () => {
     const { values, positionals } = parseArgs({
       allowPositionals: true,

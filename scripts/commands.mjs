@@ -10,6 +10,13 @@ export const root = fileURLToPath(new URL("..", import.meta.url));
 /** @param {string} path @returns {any} */
 export const readJson = (path) => JSON.parse(readFileSync(path, "utf8"));
 
+// npm only warns about `engines`, and an older Node would fail with an error that names no cause.
+const needed = Number(/\d+/.exec(readJson(`${root}/package.json`).engines.node));
+if (Number.parseInt(process.versions.node, 10) < needed) {
+  process.stderr.write(`Conclave needs Node.js ${needed} or later; this is ${process.version}\n`);
+  process.exit(1);
+}
+
 /** A failed command. `output` is its output, if that has not been shown yet. */
 export class CommandFailed extends Error {
   /** @param {string} message @param {string} [output] */

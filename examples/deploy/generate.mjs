@@ -14,6 +14,6 @@ export function generatedFiles() {
   };
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   for (const [path, text] of Object.entries(generatedFiles())) writeFileSync(path, text);
 }

@@ -11,7 +11,6 @@ import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import { type Client, createClient } from "@conclave/client";
 import { startTestServer } from "@conclave/testing";
 import pg from "pg";
@@ -130,7 +129,7 @@ describe.skipIf(missing !== "").concurrent(`after an outage of five seconds${mis
   const started: Promise<void>[] = [];
   for (const program of programs.filter((each) => !others.some((other) => matches(other, each)))) {
     test(`${program.title} recovers, and stops at SIGTERM`, async ({ onTestFinished }) => {
-      const { promise, resolve: onStarted } = deferred<void>();
+      const { promise, resolve: onStarted } = Promise.withResolvers<void>();
       onTestFinished(() => onStarted());
       started.push(promise);
       await started.at(-1 - STARTING_MAX);

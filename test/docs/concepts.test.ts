@@ -1,7 +1,6 @@
 // @module-tag locks
 // @module-tag needs/processes
 
-import { deferred } from "@conclave/base";
 import { type Client, createClient } from "@conclave/client";
 import { expect, test } from "vitest";
 import { ProcessCluster } from "../support/process-cluster.ts";
@@ -31,7 +30,7 @@ test("both signals of every holder detect an expired session in code that never 
       const namespace = `${recipe}.${property}/`;
       const session = { ttl: TTL_MS, stallLimit: 500 };
       const client = createClient(cluster.endpoints, { namespace, session });
-      const held = deferred<AbortSignal>();
+      const held = Promise.withResolvers<AbortSignal>();
       start(client, (holder) => {
         held.resolve(holder[property]);
         return client.sleep("1h");

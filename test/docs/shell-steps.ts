@@ -127,9 +127,6 @@ export async function runSteps(
 export function matchesPage({ step: { shown }, printed }: Outcome): boolean {
   if (printed === null || printed.includes(FAILED)) return false;
   if (shown === null) return true;
-  const pattern = shown
-    .trim()
-    .replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&")
-    .replaceAll("…", ".*");
+  const pattern = shown.trim().split("…").map(RegExp.escape).join(".*");
   return new RegExp(`^${pattern}$`).test(printed.trim());
 }

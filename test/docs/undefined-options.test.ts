@@ -3,7 +3,6 @@
 // @module-tag ci
 
 /** Calls the API with every option that its types declare, each set to `undefined`. */
-import { deferred } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
 import { nodeCronCoordinator } from "@conclave/client/node-cron";
@@ -74,7 +73,7 @@ const CALLS: Readonly<Record<string, Call>> = {
   async elections(client, of) {
     const election = client.election("a", of("ElectionOptions"));
     await (await election.campaign(of("CampaignOptions"))).resign();
-    const led = deferred<string>();
+    const led = Promise.withResolvers<string>();
     void election.lead((term) => {
       led.resolve("led");
       return term.until();
@@ -103,7 +102,7 @@ const CALLS: Readonly<Record<string, Call>> = {
   async queues(client, of) {
     const queue = client.queue("a", of("QueueOptions"));
     await queue.add(7, of("AddOptions", "CallOptions"));
-    const started = deferred<unknown>();
+    const started = Promise.withResolvers<unknown>();
     await using _worker = queue.work(({ value }) => started.resolve(value), of("WorkOptions"));
     return await started.promise;
   },
@@ -112,7 +111,7 @@ const CALLS: Readonly<Record<string, Call>> = {
     return (await limiter.take("ada", of("TakeOptions"))).remaining;
   },
   async shards(client, of) {
-    const started = deferred<unknown>();
+    const started = Promise.withResolvers<unknown>();
     const shards = client.shards("a", { ...of("ShardsOptions"), count: 1 });
     void shards.run((shard) => {
       started.resolve(shard.id);

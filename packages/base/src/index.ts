@@ -12,7 +12,6 @@ export {
 export type { Clock, Timer } from "./clock.ts";
 export { crc32c } from "./crc32c.ts";
 export { decodeText } from "./decode-text.ts";
-export { type Deferred, deferred } from "./deferred.ts";
 export { escaped, escapedLines } from "./escaped.ts";
 export { Fifo } from "./fifo.ts";
 export { codeName, Status, type StatusCode } from "./grpc-status.ts";
@@ -22,6 +21,7 @@ export { lenientClock } from "./lenient-clock.ts";
 export { memoizeLast } from "./memoize-last.ts";
 export { editDistance, nearestOf } from "./nearest.ts";
 export { nextBelow, nextChance, nextUint64, type Prng, seededPrng } from "./prng.ts";
+export { whyUnsupported } from "./supported-runtime.ts";
 export { suspendedMs, systemClock } from "./system-clock.ts";
 export { TransientMap } from "./transient-map.ts";
 export { VirtualClock } from "./virtual-clock.ts";

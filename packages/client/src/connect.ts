@@ -1,5 +1,6 @@
 /** Creates clients: validates the arguments, opens the channel and checks that a member responds. */
 
+import { whyUnsupported } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { Client } from "./client.ts";
 import { type ConnectOptions, checkConnectOptions, clientSettings } from "./etcd/options.ts";
@@ -125,6 +126,8 @@ function prepareFor(
   options: ConnectOptions,
   { isLazy = false, wording }: { readonly isLazy?: boolean; readonly wording?: Wording } = {},
 ): Prepared {
+  const unsupported = whyUnsupported();
+  if (unsupported !== null) throw new Error(unsupported);
   const list = typeof endpoints === "string" ? [endpoints] : endpoints;
   const isList =
     Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === "string");

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { systemClock } from "@conclave/base";
+import { systemClock, whyUnsupported } from "@conclave/base";
 import { runCommandLine } from "./cli/command.ts";
 import { giveHeapRoom, isHeapGrowthSet, processHeap } from "./cli/heap-room.ts";
 import { startServer } from "./lifecycle/server.ts";
@@ -9,6 +9,11 @@ import { memoryKnownToNodeBytes, memoryLimitBytes } from "./observe/memory-limit
 import { hideSecrets } from "./process/hide-secrets.ts";
 import { processHost } from "./process/process-host.ts";
 
+const unsupported = whyUnsupported();
+if (unsupported !== null) {
+  process.stderr.write(`conclave: ${unsupported}\n`);
+  process.exit(1);
+}
 hideSecrets(process.argv.slice(2));
 const isV8 = process.versions.bun === undefined;
 if (isV8 && !isHeapGrowthSet(process.execArgv, process.env.NODE_OPTIONS)) {

@@ -51,7 +51,7 @@ export async function simulate<Result>(
   try {
     return await sim.run(() => body(sim));
   } catch (cause) {
-    const message = cause instanceof Error ? cause.message : String(cause);
+    const message = Error.isError(cause) ? cause.message : String(cause);
     const replay = replayOf(sim.seed);
     const withSeed = message.includes(replay) ? message : `${message}\n${replay}`;
     const hint = message.includes(sim.realIoHint) ? "" : sim.realIoHint;

@@ -1,4 +1,3 @@
-import { type Deferred, deferred } from "@conclave/base";
 import type { Cluster } from "./cluster/index.ts";
 import { RealIo } from "./real-io.ts";
 
@@ -12,7 +11,7 @@ export class TimeDriver {
   readonly #limitMs: number;
   readonly #replay: string;
   /** The other callers, oldest first. Only one is woken at a time, so that many concurrent waits cost linear time. */
-  readonly #waiting = new Set<Deferred<void>>();
+  readonly #waiting = new Set<PromiseWithResolvers<void>>();
   #isAdvancing = false;
   #giveUpMs = 0;
 
@@ -51,7 +50,7 @@ export class TimeDriver {
     try {
       while (!isOver()) {
         if (this.#isAdvancing) {
-          const turn = deferred<void>();
+          const turn = Promise.withResolvers<void>();
           this.#waiting.add(turn);
           await Promise.race([turn.promise, isSettled ? this.after(POLL_MS) : settled]);
           this.#waiting.delete(turn);

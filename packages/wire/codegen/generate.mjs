@@ -51,4 +51,4 @@ function writeAll() {
   for (const [name, text] of texts) writeFileSync(join(OUTPUT_DIRECTORY, name), text);
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) writeAll();
+if (import.meta.main) writeAll();

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import { type Client, connect, op } from "@conclave/client";
 import { check } from "../../simulation/checks/violation.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -91,7 +90,7 @@ async function holdEverything(client: Client, name: string): Promise<() => Promi
     { addr: "app:80" },
     { drain: 0 },
   );
-  const [started, released] = [deferred<void>(), deferred<void>()];
+  const [started, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   await client.queue(name).add("job");
   const worker = client.queue(name).work(() => {
     started.resolve();

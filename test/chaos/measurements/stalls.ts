@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
 import { Watch } from "@conclave/wire";
 import { check } from "../../simulation/checks/violation.ts";
@@ -170,7 +169,7 @@ async function prepare(
   }
   const watch = client.watch(name);
   await watch.started();
-  let jobRun = deferred<void>();
+  let jobRun = Promise.withResolvers<void>();
   const queue = client.queue(`jobs-${name}`);
   queue.work(() => jobRun.resolve());
   let longestMs = 0;
@@ -187,7 +186,7 @@ async function prepare(
       while ((await watch.next()).value?.revision !== written.revision);
     });
     await timed(() => client.locks.request(`lock-${name}`, () => {}));
-    jobRun = deferred<void>();
+    jobRun = Promise.withResolvers<void>();
     await timed(() => queue.add("job"));
     await timed(() => jobRun.promise);
     await sleep(rounds.pauseMs);

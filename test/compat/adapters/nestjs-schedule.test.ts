@@ -5,7 +5,6 @@
 
 import "reflect-metadata";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import type { Term } from "@conclave/client";
 import { ClusterCron, ConclaveModule, Lock, OnLeader } from "@conclave/client/nestjs";
 import { Injectable, Module, type Provider, Scope } from "@nestjs/common";
@@ -61,7 +60,7 @@ describeEachServer(
 
     test("a long method with @Lock causes a warning only when it exceeds the grace period", async () => {
       const warned = warnings();
-      const [outlastedTtl, ended] = [deferred<void>(), deferred<void>()];
+      const [outlastedTtl, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       class Imports {
         async run() {
           await sleep(5_500);

@@ -5,7 +5,6 @@
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { deferred } from "@conclave/base";
 import type { Client, Term } from "@conclave/client";
 import { ClusterCron, CONCLAVE, ConclaveModule, OnLeader } from "@conclave/client/nestjs";
 import { type INestApplication, Module } from "@nestjs/common";
@@ -95,7 +94,7 @@ describeEachServer(
     }, 60_000);
 
     test("leads after onModuleInit, and after a failed start until its client is closed", async () => {
-      const leads = deferred<boolean>();
+      const leads = Promise.withResolvers<boolean>();
       class Billing {
         isLoaded = false;
         async onModuleInit() {
@@ -140,7 +139,7 @@ describeEachServer(
 
     test("lets a job that outlasts the grace period finish its section", async () => {
       const events: string[] = [];
-      const closing = deferred<void>();
+      const closing = Promise.withResolvers<void>();
       class Nightly {
         async run() {
           events.push("started");

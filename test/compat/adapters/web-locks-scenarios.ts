@@ -1,5 +1,4 @@
 /** Uses of `navigator.locks`, based on the Web Locks specification. Each scenario returns what it observed. */
-import { deferred } from "@conclave/base";
 import type { WebLockManager } from "@conclave/client/web-locks";
 
 /** The value of a promise, or the name of its error. */
@@ -110,7 +109,7 @@ export const WEB_LOCKS_SCENARIOS: Readonly<
   "a query lists the requests of the same tick, and those behind a holder": async (locks) => {
     const snapshots: unknown[] = [];
     for (const modes of ["x", "x x", "x s s", "s s x s", "x ".repeat(12).trim()]) {
-      const release = deferred<void>();
+      const release = Promise.withResolvers<void>();
       const requests = modes
         .split(" ")
         .map((mode) =>

@@ -4,7 +4,6 @@
 // @module-tag needs/servers
 
 /** A holder's writes take effect in order and once, whatever happens to their requests and responses. */
-import { deferred } from "@conclave/base";
 import { type Client, compare, type GuardedKv, op } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
@@ -211,7 +210,7 @@ describeEachServer(
     test("finish a job once if the response is lost and one of its keys is then overwritten", async () => {
       const { client, faults } = await clients.connectFaulty();
       const other = await clients.connect();
-      const committed = deferred<unknown>();
+      const committed = Promise.withResolvers<unknown>();
       await client.queue("job").add("work");
       client.queue("job").work(async (job) => {
         faults.faultOf = (path) => {

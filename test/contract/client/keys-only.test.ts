@@ -3,7 +3,6 @@
 // @module-tag needs/servers
 
 /** etcd 3.7 omits the lease from a read of keys only (https://github.com/etcd-io/etcd/issues/22209). */
-import { deferred } from "@conclave/base";
 import { KV } from "@conclave/wire";
 import { expect, test } from "vitest";
 import type { ClosableCaller } from "../../../packages/client/src/etcd/transport/transport.ts";
@@ -61,7 +60,7 @@ describeEachServer(
     test("a leader steps down for a candidate with a higher priority", async () => {
       const { client } = await clients.connectThrough(omittingLeases);
       const other = await clients.connect();
-      const isLeading = deferred<void>();
+      const isLeading = Promise.withResolvers<void>();
       const stop = new AbortController();
       const leading = client.election("e", { value: "a" }).lead(
         (term) => {

@@ -3,7 +3,6 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { type Deferred, deferred } from "@conclave/base";
 import { Redlock } from "@conclave/client/redlock";
 import { expect, test } from "vitest";
 import { FaultyCaller } from "../../../packages/client/src/testing/faulty-caller.ts";
@@ -13,7 +12,7 @@ import { describeEachServer } from "../../support/each-server.ts";
 /** Can keep back the response to the write that follows the grant of a lease. */
 class LateWrite extends FaultyCaller {
   /** Gets the function that delivers that response. */
-  kept: Deferred<() => void> | null = null;
+  kept: PromiseWithResolvers<() => void> | null = null;
   #lastPath = "";
 
   override unary(...[path, request, options, callback]: Parameters<FaultyCaller["unary"]>): void {
@@ -32,7 +31,7 @@ describeEachServer("a late response to an extension", (server) => {
   test("does not make close wait for a Redlock lock that has been released", async () => {
     const { client, caller } = await clients.connectThrough((inner) => new LateWrite(inner));
     const lock = await new Redlock([client]).acquire(["a"], 3_600_000);
-    caller.kept = deferred();
+    caller.kept = Promise.withResolvers();
     const extending = lock.extend(3_600_000);
     const deliver = await caller.kept.promise;
     await lock.release();

@@ -4,7 +4,6 @@
 // @module-tag repeat/no-shortcuts
 
 /** A waiter whose timeout ends before it has learned of a release, on each kind of server. */
-import { deferred } from "@conclave/base";
 import type { Client, LockName, LockOptions } from "@conclave/client";
 import { KeyValue } from "@conclave/wire";
 import { expect, test } from "vitest";
@@ -33,7 +32,7 @@ describeEachServer("the last attempt of a waiter", (server) => {
         ),
       { session: { ttl: "1h" } },
     );
-    const isWatching = deferred<void>();
+    const isWatching = Promise.withResolvers<void>();
     const stream = caller.stream.bind(caller);
     caller.stream = (...call) => {
       if (call[0].endsWith("/Watch")) isWatching.resolve();

@@ -5,7 +5,7 @@
 // @module-tag repeat/no-shortcuts
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred, seededPrng } from "@conclave/base";
+import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import {
   type Client,
@@ -35,7 +35,7 @@ describeEachServer(
       const order: string[] = [];
       const fences: string[] = [];
       let holders = 0;
-      const allAsked = deferred<void>();
+      const allAsked = Promise.withResolvers<void>();
       const hold = (name: string) => async (lock: { fence: { toString(): string } }) => {
         holders += 1;
         expect(holders).toBe(1);

@@ -4,7 +4,7 @@
 // @module-tag needs/servers
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred, nextChance, seededPrng } from "@conclave/base";
+import { nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { type Client, compare, type Job, LockLostError, op, type Queue } from "@conclave/client";
 import { expect, test } from "vitest";
@@ -165,7 +165,7 @@ describeEachServer(
       const mails = mailsOf(client);
       await mails.addAll([{ to: "hangs" }, { to: "fine" }]);
       const seen: string[] = [];
-      const first = deferred<Job<Mail>>();
+      const first = Promise.withResolvers<Job<Mail>>();
       await using _ = mails.work(
         async (job) => {
           seen.push(`${job.value.to} ${job.attempt}`);
@@ -302,8 +302,8 @@ describeEachServer(
       const second = await clients.connect();
       const mails = mailsOf(first);
       await mails.add({ to: "ada" });
-      const started = deferred<Job<Mail>>();
-      const end = deferred<void>();
+      const started = Promise.withResolvers<Job<Mail>>();
+      const end = Promise.withResolvers<void>();
       const worker = mails.work(async (job) => {
         started.resolve(job);
         await end.promise;
@@ -313,7 +313,7 @@ describeEachServer(
       expect(await mails.running()).toMatchObject([
         { attempt: 1, worker: { pid: process.pid }, progress: { percent: 10 } },
       ]);
-      const again = deferred<Job<Mail>>();
+      const again = Promise.withResolvers<Job<Mail>>();
       await using _ = mailsOf(second).work((job) => again.resolve(job));
       await second.leases.revoke(await first.session.open());
       const other = await again.promise;
@@ -440,7 +440,7 @@ describeEachServer(
       const other = mailsOf(await clients.connect());
       await other.addAll([{ to: "ada" }, { to: "bob" }]);
       const told: string[] = [];
-      const running = deferred<void>();
+      const running = Promise.withResolvers<void>();
       mailsOf(client).work(async (job) => {
         running.resolve();
         await new Promise<void>((resolve) =>

@@ -4,7 +4,6 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { deferred } from "@conclave/base";
 import { webLocks } from "@conclave/client/web-locks";
 import { describe, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
@@ -91,7 +90,7 @@ describeEachServer(
     test("a lock that is stolen while its client is about to close rejects its request, too", async () => {
       const client = await clients.connect();
       const two = await manager();
-      const granted = deferred<void>();
+      const granted = Promise.withResolvers<void>();
       const held = webLocks(client).request("a", () => {
         granted.resolve();
         return never();
@@ -138,7 +137,7 @@ describeEachServer(
     test("query lists each request that its client has made, once, from the moment of the call", async () => {
       const [client, other] = [await clients.connect(), await manager()];
       const [one, two] = [webLocks(client), webLocks(client)];
-      const release = deferred<void>();
+      const release = Promise.withResolvers<void>();
       const requests = [one.request("a", () => release.promise)];
       expect(await two.query()).toEqual({ held: [named("a")], pending: [] });
       requests.push(other.request("a", () => {}));

@@ -1,7 +1,7 @@
 // @module-tag network
 // @module-tag needs/cpu
 
-import { deferred, nextBelow, seededPrng } from "@conclave/base";
+import { nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
@@ -25,7 +25,7 @@ test.each(testSeeds(1, 1))(
       };
       // At a random time, the first response that is lost rarely belongs to a given kind of call.
       const loseResponseTo = (way: string): Promise<void> => {
-        const lost = deferred<void>();
+        const lost = Promise.withResolvers<void>();
         plan.onCall = (next) => {
           if (next !== way) return;
           delete plan.onCall;

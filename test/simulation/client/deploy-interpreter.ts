@@ -1,5 +1,4 @@
 /** Runs generated programs, and shuts them down. */
-import { deferred } from "@conclave/base";
 import { type Simulation, simulate } from "@conclave/testing";
 import { durationOf, type Program, type Step } from "./deploy-generator.ts";
 import { type Body, GRACE_MS, type Host, plainHost } from "./deploy-hosts.ts";
@@ -71,7 +70,7 @@ async function deploy(sim: Simulation, host: Host, program: Program): Promise<Tr
     return await hold(lock, steps, path);
   };
 
-  const started = deferred<void>();
+  const started = Promise.withResolvers<void>();
   const body: Body = (holder) => {
     stop = holder.signal;
     started.resolve();
@@ -82,7 +81,7 @@ async function deploy(sim: Simulation, host: Host, program: Program): Promise<Tr
   await sim.sleep(DEPLOY_AFTER_MS);
 
   startedMs = sim.nowMs;
-  const atEnd = deferred<Section[]>();
+  const atEnd = Promise.withResolvers<Section[]>();
   await host.close(() => atEnd.resolve(structuredClone(sections)));
   const [atClose, closedMs] = [structuredClone(sections), sim.nowMs - startedMs];
   return { atEnd: await atEnd.promise, atClose, closedMs };

@@ -1,5 +1,4 @@
 /** A NestJS application as the host of a generated program. */
-import { deferred } from "@conclave/base";
 import type { Client } from "@conclave/client";
 import * as adapter from "@conclave/client/nestjs";
 import { Module } from "@nestjs/common";
@@ -20,7 +19,7 @@ export const isDecorated = (holder: Holder): boolean => decoratorOf(holder) !== 
  * @param hasHook whether the application closes the client before its database
  */
 export async function nestHost(client: Client, holder: Holder, hasHook: boolean): Promise<Host> {
-  const given = deferred<Body>();
+  const given = Promise.withResolvers<Body>();
   let closeDatabase = (): void => {};
   let hasRun = false;
   class Program {

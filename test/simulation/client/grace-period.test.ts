@@ -3,7 +3,6 @@
 
 /** What work in progress can do after a shutdown has asked it to stop. */
 import { once } from "node:events";
-import { deferred } from "@conclave/base";
 import { type Client, op } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
 import { simulate } from "@conclave/testing";
@@ -44,7 +43,7 @@ const codeOf = (call: Promise<unknown>) =>
   );
 
 function untilRunning(start: Start, client: Client, body: Body): Promise<void> {
-  const running = deferred<void>();
+  const running = Promise.withResolvers<void>();
   start(client, (holder) => {
     running.resolve();
     return body(holder);
@@ -587,7 +586,7 @@ describe.each([...Object.entries(HOLDERS), ...Object.entries(ENDLESS)])("a %s", 
     simulate({ members: 1 }, async (sim) => {
       vi.spyOn(process, "emitWarning").mockReturnValue();
       const [client, other] = [sim.client(), sim.client()];
-      const work = deferred<void>();
+      const work = Promise.withResolvers<void>();
       let signal: AbortSignal;
       await untilRunning(start, client, (holder) => {
         ({ signal } = holder);
@@ -640,7 +639,7 @@ test.each([...Object.entries(JOBS), ["lock", HOLDERS.lock!], ["leader", ENDLESS.
   (_, start) =>
     simulate({ members: 1 }, async (sim) => {
       const client = sim.client();
-      const took = deferred<number>();
+      const took = Promise.withResolvers<number>();
       await untilRunning(start, client, async () => {
         const startedMs = sim.nowMs;
         await client.close();

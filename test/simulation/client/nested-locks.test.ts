@@ -3,7 +3,6 @@
 // @module-tag needs/cpu
 
 /** Requests inside the body of another request: deadlocks that cannot be proved, and reentrant tasks side by side. */
-import { deferred } from "@conclave/base";
 import type { Client, RequestOptions } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { afterEach, describe, expect, test, vi } from "vitest";
@@ -195,7 +194,7 @@ describe("reentrant requests side by side", () => {
   ] as const)("run side by side %s", (_title, [first, second], mode) =>
     simulate({ members: 1 }, async (sim) => {
       const { locks } = sim.client();
-      const produced = deferred<string>();
+      const produced = Promise.withResolvers<string>();
       const [consumed] = await locks.request(["a", "b"], reentrant, () =>
         Promise.all([
           locks.request(first, { ...reentrant, mode }, () => produced.promise),
@@ -286,7 +285,7 @@ describe("reentrant requests side by side", () => {
   test("that take turns and wait for each other are reported as a possible deadlock", async () => {
     const seen = await warningsOf("CONCLAVE_DEADLOCK", async (sim) => {
       const { locks } = sim.client();
-      const produced = deferred<void>();
+      const produced = Promise.withResolvers<void>();
       const tasks = [() => produced.promise, () => produced.resolve()];
       const all = () => Promise.all(tasks.map((task) => locks.request("a", reentrant, task)));
       locks.request("a", reentrant, all).catch(nothing);

@@ -1,7 +1,6 @@
 // @module-tag jobs
 // @module-tag needs/cpu
 
-import { deferred } from "@conclave/base";
 import type { Client, Worker } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -166,7 +165,7 @@ test.each(["worker", "schedule"])("no job starts after a job's close of its %s",
       const client = sim.client();
       sim.delay(client, 15);
       const events: string[] = [];
-      const stopping = deferred<void>();
+      const stopping = Promise.withResolvers<void>();
       let starts = 0;
       const job = async (): Promise<void> => {
         if (++starts > 1) return void events.push("started");
@@ -195,7 +194,11 @@ test("a job that waits to run alone goes to another worker if a handler closes i
     const client = sim.client();
     const queue = client.queue<string>("mails");
     await queue.add("closer");
-    const [events, stopping, free] = [[] as string[], deferred<void>(), deferred<void>()];
+    const [events, stopping, free] = [
+      [] as string[],
+      Promise.withResolvers<void>(),
+      Promise.withResolvers<void>(),
+    ];
     await queue.add("filler");
     const handler = async ({ value }: { readonly value: string }): Promise<void> => {
       if (value === "filler") return await free.promise;
@@ -208,7 +211,7 @@ test("a job that waits to run alone goes to another worker if a handler closes i
     await sim.sleep("1s");
     await queue.add("suspect");
     for (let crashes = 0; crashes < 2; crashes += 1) {
-      const [doomed, started] = [sim.client(), deferred<void>()];
+      const [doomed, started] = [sim.client(), Promise.withResolvers<void>()];
       doomed.queue("mails").work(() => new Promise(() => started.resolve()));
       await started.promise;
       sim.crash(doomed);

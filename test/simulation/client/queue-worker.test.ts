@@ -2,7 +2,6 @@
 // @module-tag jobs
 // @module-tag needs/cpu
 
-import { deferred } from "@conclave/base";
 import { compare, connect, type Job, op } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
@@ -20,7 +19,7 @@ test.each([
   await simulate(ONE_MEMBER, async (sim) => {
     for (const name of ["lost", "signal"] as const) {
       const client = sim.client();
-      const started = deferred<AbortSignal>();
+      const started = Promise.withResolvers<AbortSignal>();
       const handler = (job: Job<number>) => {
         started.resolve(job[name]);
         return never();
@@ -102,7 +101,7 @@ test.each(["job.kv", "job.guard", "transact"])(
           tx.add(job.done);
         });
       };
-      const second = deferred<unknown>();
+      const second = Promise.withResolvers<unknown>();
       await client.queue<number>("payments").add(1);
       client.queue<number>("payments").work(async (job) => {
         await commit(job);
@@ -121,7 +120,7 @@ test("job.guard leaves 125 of a transaction's 128 comparisons to the handler", a
   await simulate(ONE_MEMBER, async (sim) => {
     const client = sim.client();
     const others = Array.from({ length: 125 }, (_, at) => compare({ key: `${at}` }).absent());
-    const result = deferred<unknown>();
+    const result = Promise.withResolvers<unknown>();
     await client.queue<number>("payments").add(1);
     client.queue<number>("payments").work(async (job) => {
       const txn = client.txn().if(job.guard, ...others);
@@ -146,7 +145,7 @@ test("a worker reports a denied permission to onError, and works once it is gran
   await using mailer = await connectAs("mailer");
   await root.queue("mails").add("ada");
   const seen: unknown[] = [];
-  const denied = deferred<unknown>();
+  const denied = Promise.withResolvers<unknown>();
   await using _ = mailer
     .queue("mails")
     .work(({ value }) => seen.push(value), { onError: denied.resolve });

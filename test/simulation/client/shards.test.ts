@@ -2,7 +2,6 @@
 // @module-tag shutdown
 // @module-tag needs/cpu
 
-import { deferred } from "@conclave/base";
 import { type Shard, shardOf } from "@conclave/client";
 import { exclusiveShards, type Simulation, simulate } from "@conclave/testing";
 import { WatchResponse } from "@conclave/wire";
@@ -120,12 +119,12 @@ test("a stage that reaches the cluster late does not replace a newer one", () =>
 
 test.each(["claim", "release"])("a %s that arrives after its retry has no effect", (late) =>
   simulate({ seed: 1, members: 3 }, async (sim) => {
-    let end = deferred<void>();
+    let end = Promise.withResolvers<void>();
     const [worker] = await fleet(sim, 1, { body: (it) => Promise.race([end.promise, it.until()]) });
     // The shard is released at once, and claimed again after a second.
     const restart = () => {
       end.resolve();
-      end = deferred();
+      end = Promise.withResolvers();
     };
     const holdRequests = () => sim.cut(worker.client, sim.leader!);
     if (late === "release") holdRequests();

@@ -1,7 +1,6 @@
 // @module-tag kv
 // @module-tag needs/cpu
 
-import { deferred } from "@conclave/base";
 import { type Client, ConclaveError, type Transaction } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
 import { beforeEach, describe, expect, test, vi } from "vitest";
@@ -440,7 +439,7 @@ describe("transactions of one client", () => {
   test("do not deadlock if a body awaits one that was started elsewhere", () =>
     inSimulation(async (sim) => {
       const client = sim.client();
-      const isFirst = deferred<void>();
+      const isFirst = Promise.withResolvers<void>();
       const awaited = isFirst.promise.then(() => client.transact((tx) => increment(tx, "hot")));
       const running = client.transact(async (tx) => {
         await increment(tx, "hot");

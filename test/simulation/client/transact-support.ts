@@ -1,4 +1,3 @@
-import { deferred } from "@conclave/base";
 import type { Client, Transaction } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { onTestFinished, vi } from "vitest";
@@ -65,7 +64,7 @@ export async function hangIn(
   attempt: number,
   step = (): Promise<unknown> => new Promise(() => {}),
 ): Promise<void> {
-  const hanging = deferred<void>();
+  const hanging = Promise.withResolvers<void>();
   const body = async (tx: Transaction): Promise<unknown> => {
     await increment(tx, "hot");
     await tx.get("latch");

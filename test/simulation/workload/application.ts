@@ -1,4 +1,4 @@
-import { deferred, nextChance } from "@conclave/base";
+import { nextChance } from "@conclave/base";
 import type { ConnectOptions } from "@conclave/client";
 import { type BegunHold, Client, clientSettings } from "@conclave/client/simulation";
 import { Channel, clockTurn, type Dial } from "@conclave/rpc";
@@ -48,8 +48,8 @@ export class Application implements AppProcess {
   readonly #client: WorkClient;
   readonly #process: SimulatedProcess;
   readonly #stopping = new AbortController();
-  readonly #crashed = deferred<void>();
-  readonly #closed = deferred<void>();
+  readonly #crashed = Promise.withResolvers<void>();
+  readonly #closed = Promise.withResolvers<void>();
   readonly #holds = new Set<SdkHold>();
   #state: "running" | "closing" | "crashed" = "running";
   #suspendedAtMs = 0;

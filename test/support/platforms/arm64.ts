@@ -26,7 +26,9 @@ export const arm64: Launcher = {
       node: [node],
       env: {
         PATH: `${bin}:${process.env.PATH}`,
-        NODE_OPTIONS: `--require ${JSON.stringify(preload)}`,
+        NODE_OPTIONS: [preload, join(import.meta.dirname, "older-node.cjs")]
+          .map((file) => `--require ${JSON.stringify(file)}`)
+          .join(" "),
       },
     };
   },

@@ -22,6 +22,7 @@ export const windows: Launcher = {
       WINEPREFIX: prefix,
       WINEDEBUG: "-all",
       WINEDLLOVERRIDES: "mscoree,mshtml=", // otherwise Wine offers to download .NET and a browser
+      NODE_OPTIONS: `--require ${JSON.stringify(`Z:${join(import.meta.dirname, "older-node.cjs")}`)}`,
       WINEPATH: `Z:${dirname(windowsNode.path).replaceAll("/", "\\")}`,
     };
     const run = (file: string, ...args: string[]) =>

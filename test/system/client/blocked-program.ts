@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import { type Client, connect, createClient, type SessionOptions } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
 import { blockThread } from "../../contract/client/block-thread.ts";
@@ -150,7 +149,7 @@ async function registered(kind: string): Promise<void> {
   const registration = await client.services.register("web", { addr: "a:1" });
   await client.election("e").campaign();
   await client.queue("a").add(1);
-  const { promise: resumed, resolve } = deferred<void>();
+  const { promise: resumed, resolve } = Promise.withResolvers<void>();
   const hang = (): void => {
     console.log("hanging");
     readFileSync(0);
@@ -206,7 +205,7 @@ async function reload(): Promise<void> {
 async function sweeper(): Promise<void> {
   const queue = client.queue("mails");
   await queue.add("long", { delay: "100ms" });
-  const { promise: returned, resolve } = deferred<void>();
+  const { promise: returned, resolve } = Promise.withResolvers<void>();
   const worker = queue.work(() => {
     console.log("blocking");
     readFileSync(0);
@@ -222,7 +221,7 @@ async function backlog(): Promise<void> {
   const queue = client.queue<string>("mails");
   for (let count = 0; count < 8; count += 1) await queue.add("long");
   await queue.add("delayed", { delay: "2s", priority: 1 });
-  const { promise: overtook, resolve } = deferred<boolean>();
+  const { promise: overtook, resolve } = Promise.withResolvers<boolean>();
   let blocks = 0;
   queue.work(({ value }) => {
     if (value === "delayed") return resolve(blocks < 8);

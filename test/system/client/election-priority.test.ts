@@ -1,7 +1,6 @@
 // @module-tag elections
 // @module-tag needs/processes
 
-import { deferred } from "@conclave/base";
 import type { Client, Term } from "@conclave/client";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
@@ -108,7 +107,7 @@ describeEachServer(
           expect((await election.candidates()).map(({ text }) => text)).toEqual(values),
         );
       const stop = new AbortController();
-      const [hasStarted, mayEnd] = [deferred<void>(), deferred<void>()];
+      const [hasStarted, mayEnd] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       const body = async (term: Term) => {
         hasStarted.resolve();
         await term.until();

@@ -4,7 +4,6 @@
 
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { deferred } from "@conclave/base";
 import { createClient } from "@conclave/client";
 import { expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
@@ -20,7 +19,7 @@ test.skipIf(!conclaveServer.present)(
     await using cluster = await ProcessCluster.start();
     await using client = createClient(cluster.urls, { session: { ttl: "60s" } });
     const locks: WeakRef<object>[] = [];
-    const keptCount = deferred<number>();
+    const keptCount = Promise.withResolvers<number>();
     const poll = (): void => {
       const request = client.locks.request("poll", (lock) => {
         if (locks.push(new WeakRef(lock)) < RUNS) return void setTimeout(poll, 1);

@@ -4,7 +4,6 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import { connect, type Duration } from "@conclave/client";
 import { closeOnSignals } from "@conclave/client/shutdown";
 
@@ -12,7 +11,7 @@ const [address = "", namespace = "", endsAfterMs = "0", grace = ""] = process.ar
 
 const client = await connect(address, { namespace, session: { ttl: "30s" } });
 closeOnSignals(client, { grace: grace as Duration });
-const told = deferred<void>();
+const told = Promise.withResolvers<void>();
 const unrelated = told.promise
   .then(() => client.locks.acquire("other"))
   .catch(({ code }) => console.log(`nothing new: ${code}`));

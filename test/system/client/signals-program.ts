@@ -4,14 +4,13 @@
  */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import { connect } from "@conclave/client";
 import { closeOnSignals, runUntilShutdown } from "@conclave/client/shutdown";
 
 const [address = "", namespace = "", scenario = ""] = process.argv.slice(2);
 const client = await connect(address, { namespace, session: { ttl: "1m" } });
 const shutdown = closeOnSignals(client, { grace: "1m" });
-const acquired = deferred<void>();
+const acquired = Promise.withResolvers<void>();
 const exitingLeader =
   scenario === "failing leader whose caller exits" &&
   client

@@ -3,7 +3,6 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 
 /** A payment provider that charges as soon as a request arrives, and responds later. */
 export class Payments implements Disposable {
@@ -30,7 +29,7 @@ export class Payments implements Disposable {
 
   /** Withholds the response for a reservation until the returned function is called. */
   hold(token: string): () => void {
-    const released = deferred<void>();
+    const released = Promise.withResolvers<void>();
     this.#held.set(token, released.promise);
     return () => released.resolve();
   }

@@ -5,7 +5,6 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import {
   type Client,
   type ConnectOptions,
@@ -474,7 +473,7 @@ test("in a full store, running jobs record their outcomes, and no other work sta
   const queue = bank.queue<string>("mail");
   for (const value of ["commit", "transact", "fail", "next"]) await queue.add(value, { id: value });
   const started: string[] = [];
-  const full = deferred<void>();
+  const full = Promise.withResolvers<void>();
   const handler = async (job: Job<string>): Promise<void> => {
     started.push(job.value);
     await full.promise;

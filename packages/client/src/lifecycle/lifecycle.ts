@@ -28,7 +28,7 @@
  *
  * A *part* of a client, such as the jobs of a framework, can pass through the stages before the rest.
  */
-import { type Clock, deferred } from "@conclave/base";
+import type { Clock } from "@conclave/base";
 import { ownersOnStack } from "../host/named-wrappers.ts";
 import { Callbacks } from "../support/async/callbacks.ts";
 import { type Holder, OpenSections, Section, type Work } from "./section.ts";
@@ -443,7 +443,7 @@ export async function waitAtMost(
   limitMs: number,
   work: Promise<unknown>,
 ): Promise<boolean> {
-  const expired = deferred<typeof EXPIRED>();
+  const expired = Promise.withResolvers<typeof EXPIRED>();
   const timer = clock.setTimer(limitMs, () => expired.resolve(EXPIRED), true);
   try {
     return (await Promise.race([work, expired.promise])) !== EXPIRED;

@@ -1,5 +1,5 @@
 /** Runs the user's work for a leader, a shard, a job or a queue. docs/reference/callbacks.md compares their settings. */
-import { type Clock, deferred, type Timer } from "@conclave/base";
+import type { Clock, Timer } from "@conclave/base";
 import { onAbort } from "../support/async/abort.ts";
 import { ConclaveError } from "../support/errors/errors.ts";
 import { isCausedBy, noteCallbackError } from "./callback-errors.ts";
@@ -28,7 +28,7 @@ export async function runCallback<Result>(
   graceMs: number | null,
 ): Promise<CallbackEnd<Result> | Overrun<Result>> {
   if (signal === null || graceMs === null) return await endOf(callback, signal);
-  const overrun = deferred<Overrun<Result>>();
+  const overrun = Promise.withResolvers<Overrun<Result>>();
   let timer: Timer | undefined;
   // Before the call: listening reads the signal, which would time out a callback that has just finished computing.
   const stopListening = onAbort(signal, () => {

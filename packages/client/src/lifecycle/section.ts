@@ -1,5 +1,4 @@
 /** The record of running work. `lifecycle.ts` has the rules that set and read it. */
-import { type Deferred, deferred } from "@conclave/base";
 import { wrapperFor } from "../host/named-wrappers.ts";
 import { Callbacks } from "../support/async/callbacks.ts";
 import type { Stages } from "./stages.ts";
@@ -117,7 +116,7 @@ export class Section implements Disposable {
 /** Sections that have not ended, in the order of their start. */
 export class OpenSections {
   readonly #sections = new Callbacks<Section>();
-  #allEnded: Deferred<void> | null = null;
+  #allEnded: PromiseWithResolvers<void> | null = null;
   readonly #onEmpty = (): void => {
     this.#allEnded?.resolve();
     this.#allEnded = null;
@@ -137,7 +136,7 @@ export class OpenSections {
 
   untilEmpty(): Promise<void> {
     if (this.isEmpty) return Promise.resolve();
-    this.#allEnded ??= deferred();
+    this.#allEnded ??= Promise.withResolvers();
     return this.#allEnded.promise;
   }
 }

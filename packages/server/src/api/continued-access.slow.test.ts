@@ -4,7 +4,7 @@
 // @module-tag slow
 
 import { once } from "node:events";
-import { deferred, Status } from "@conclave/base";
+import { Status } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
 import type { CallStatus } from "@conclave/rpc";
 import { Election, KV, Maintenance, Watch } from "@conclave/wire";
@@ -169,7 +169,7 @@ test.each([KV.RangeStream, Election.Leader, Maintenance.Snapshot])(
   async ({ path }) => {
     const { channel, root, headers } = await memberWithUsers();
     await root.users.grantRole("app", "root");
-    const ended = deferred<CallStatus>();
+    const ended = Promise.withResolvers<CallStatus>();
     channel.stream(path, { metadata: headers }, { onMessage() {}, onEnd: ended.resolve });
     // Calls of one connection are authenticated in order, so the first is open after this one.
     const request = KV.RangeStream.request.encode({ key: bytes(KEY) });

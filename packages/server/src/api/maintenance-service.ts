@@ -85,7 +85,7 @@ async function answerLater(
     const answer = await encode();
     if (answer !== null) call.reply(answer);
   } catch (error) {
-    call.fail(Status.INTERNAL, error instanceof Error ? error.message : String(error));
+    call.fail(Status.INTERNAL, Error.isError(error) ? error.message : String(error));
   }
 }
 

@@ -1,4 +1,4 @@
-import { deferred, Status, type Timer } from "@conclave/base";
+import { Status, type Timer } from "@conclave/base";
 import type { ServerStream, ServerStreamHandler } from "@conclave/rpc";
 import { Maintenance, SnapshotRequest, SnapshotResponse } from "@conclave/wire";
 import { noLeader } from "@conclave/wire/etcd-errors";
@@ -59,7 +59,7 @@ class SnapshotCall implements ServerStreamHandler {
   readonly #stream: ServerStream;
   readonly #member: Member;
   /** The end of the client's previous backup, or null for a full snapshot. */
-  readonly #since = deferred<BackupEnd | null>();
+  readonly #since = Promise.withResolvers<BackupEnd | null>();
   #isOver = false;
   #resume: (() => void) | null = null;
 
@@ -108,7 +108,7 @@ class SnapshotCall implements ServerStreamHandler {
       }
       this.#stream.end(Status.OK);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = Error.isError(error) ? error.message : String(error);
       // Clients retry after UNAVAILABLE.
       const code = isUnsavable(error) ? Status.FAILED_PRECONDITION : Status.UNAVAILABLE;
       this.#stream.end(code, `the snapshot is incomplete: ${reason}`);
@@ -122,7 +122,7 @@ class SnapshotCall implements ServerStreamHandler {
   #catchUp(): Promise<boolean> {
     const { clock, consensus } = this.#member;
     if (consensus.raft.leader === 0n) return Promise.resolve(false);
-    const { promise, resolve } = deferred<boolean>();
+    const { promise, resolve } = Promise.withResolvers<boolean>();
     const onRefused = (): void => resolve(false);
     const timer = clock.setTimer(CATCH_UP_MS_MAX, onRefused);
     consensus.readLinearizable({ onReadable: () => resolve(true), onRefused }, true);

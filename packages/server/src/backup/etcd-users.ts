@@ -25,7 +25,7 @@ const SHOWN_BYTES = 64;
 
 /** Whether a backup has failed for a record that its format cannot hold. The error may come from another thread. */
 export function isUnsavable(error: unknown): boolean {
-  return error instanceof Error && error.name === UNSAVABLE;
+  return Error.isError(error) && error.name === UNSAVABLE;
 }
 
 /**

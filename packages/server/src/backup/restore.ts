@@ -1,6 +1,6 @@
 import { access, readlink, rm, rmdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { type ByteString, deferred, systemClock } from "@conclave/base";
+import { type ByteString, systemClock } from "@conclave/base";
 import { type Entry, membershipOf } from "@conclave/raft";
 import {
   batchVersionOf,
@@ -236,7 +236,7 @@ async function writeMember(
   survey: SnapshotSurvey,
   options: RestoreOptions,
 ): Promise<void> {
-  const { promise: failed, reject: fail } = deferred<never>();
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => {}); // handled where it is awaited
   const clock = systemClock({ keepsProcessAlive: true });
   const { profile } = restored;

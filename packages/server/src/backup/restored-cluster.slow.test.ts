@@ -4,7 +4,6 @@
 import { hash } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { deferred } from "@conclave/base";
 import { Auth, Cluster, type KeyValue, KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { freePorts } from "../../../../test/support/free-ports.ts";
@@ -17,7 +16,7 @@ const TIMEOUT_MS = 120_000;
 
 /** Resolves `logged` when the member logs a warning with this text in its fields. */
 function warningWith(text: string): { logger: Logger; logged: Promise<void> } {
-  const { promise: logged, resolve } = deferred<void>();
+  const { promise: logged, resolve } = Promise.withResolvers<void>();
   const warn: Logger["warn"] = (_message, fields) => {
     if (Object.values(fields ?? {}).some((value) => String(value).includes(text))) resolve();
   };

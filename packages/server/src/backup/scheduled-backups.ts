@@ -318,7 +318,7 @@ export class ScheduledBackups {
     if (end !== null) return end;
     return checkOnThread(path, options).catch((error: unknown) => {
       options.signal.throwIfAborted();
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = Error.isError(error) ? error.message : String(error);
       this.#o.logger.warn("the last backup is damaged; making a full backup", { path, reason });
       return null;
     });

@@ -2,7 +2,6 @@
 // @module-tag needs/processes
 
 import { hostname } from "node:os";
-import { deferred } from "@conclave/base";
 import { type Client, connect, type Term } from "@conclave/client";
 import { ShardKeys } from "@conclave/client/internal";
 import type { QueueDetail } from "@conclave/console";
@@ -88,7 +87,7 @@ test("a term says whether its callback threw, returned, or was asked to stop", a
   };
   await client.locks.acquire("taken");
   for (const [value, body] of Object.entries(bodies)) {
-    const [own, started] = [await connect(server.clientUrls), deferred<void>()];
+    const [own, started] = [await connect(server.clientUrls), Promise.withResolvers<void>()];
     const leading = electionOf(value, own).lead(async (term) => {
       started.resolve();
       await body(term, own);
@@ -109,7 +108,7 @@ test("a term says whether its callback threw, returned, or was asked to stop", a
 
 test("a term that fails while it yields to a higher priority is shown as failed", async () => {
   const { client, read } = await startConsole();
-  const started = deferred<void>();
+  const started = Promise.withResolvers<void>();
   const body = async (term: Term) => {
     started.resolve();
     await term.until();

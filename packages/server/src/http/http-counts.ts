@@ -24,8 +24,7 @@ export class HttpCounts {
 
   onCheck(probe: string, name: string, hasPassed: boolean): void {
     const key = `${probe}/${name}`;
-    const counts = this.checks.get(key) ?? new CheckCounts();
-    this.checks.set(key, counts);
+    const counts = this.checks.getOrInsertComputed(key, () => new CheckCounts());
     tally(counts, hasPassed);
   }
 
@@ -41,8 +40,10 @@ export class HttpCounts {
       this.#failed.set(key, (this.#failed.get(key) ?? 0) + 1);
       return;
     }
-    const durations = this.#durations.get(method) ?? new Histogram(DURATION_BOUNDS);
-    this.#durations.set(method, durations);
+    const durations = this.#durations.getOrInsertComputed(
+      method,
+      () => new Histogram(DURATION_BOUNDS),
+    );
     durations.observe(durationMs / 1_000);
   }
 

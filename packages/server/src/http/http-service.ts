@@ -144,8 +144,8 @@ export class HttpService {
     const serve = (request: IncomingMessage, response: ServerResponse): void => {
       const peer = this.#sockets.get(request.socket) ?? UNKNOWN_PEER;
       if (response.socket === null) {
-        const waiting = this.#pipelined.get(request.socket) ?? new Set();
-        this.#pipelined.set(request.socket, waiting.add(response));
+        const waiting = this.#pipelined.getOrInsertComputed(request.socket, () => new Set());
+        waiting.add(response);
         response.once("socket", () => waiting.delete(response));
       }
       this.onWebRequest(new Http1Request(request, response, peer, this.#arriving, this.#unread));

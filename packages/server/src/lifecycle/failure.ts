@@ -1,4 +1,3 @@
-import { deferred } from "@conclave/base";
 import type { Logger } from "../observe/logger.ts";
 import { FATAL_MESSAGE, isForLostDirectory } from "./rejoining-server.ts";
 
@@ -11,7 +10,7 @@ export class Failure {
 
   /** @param isReplaced whether a new member replaces one that is rejected for lost data */
   constructor(logger: Logger, isReplaced: boolean) {
-    const { promise, resolve } = deferred<Error>();
+    const { promise, resolve } = Promise.withResolvers<Error>();
     this.happened = promise;
     this.report = (error) => {
       if (!isReplaced || !isForLostDirectory(error)) logger.fatal(FATAL_MESSAGE, { error });

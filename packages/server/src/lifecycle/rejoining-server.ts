@@ -1,7 +1,6 @@
 import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
 import type { JoinServices } from "../bootstrap/join-cluster.ts";
 import type { ServerOptions, StorageLocation } from "../config/options.ts";
@@ -41,8 +40,8 @@ export class RejoiningServer implements RunningServer {
   readonly #storage: StorageLocation;
   readonly #logger: Logger;
   readonly #start: Start;
-  readonly #ready = deferred<void>();
-  readonly #failed = deferred<Error>();
+  readonly #ready = Promise.withResolvers<void>();
+  readonly #failed = Promise.withResolvers<Error>();
   readonly #closing = new AbortController();
   #server: RejoinableServer;
   /** Resolves when the latest restart has completed or was abandoned. */
@@ -144,7 +143,7 @@ export class RejoiningServer implements RunningServer {
         return;
       } catch (error) {
         if (signal.aborted) return;
-        const problem = error instanceof Error ? error.message : String(error);
+        const problem = Error.isError(error) ? error.message : String(error);
         this.#logger.warn("this member cannot rejoin its cluster yet; trying again", { problem });
         await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
       }

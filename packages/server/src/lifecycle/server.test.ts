@@ -6,7 +6,7 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deferred, Status } from "@conclave/base";
+import { Status } from "@conclave/base";
 import { createChannel } from "@conclave/rpc";
 import { KV, PutRequest, RangeRequest, RangeResponse, Watch, WatchRequest } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -213,8 +213,8 @@ test("a member without data can join only if other members are listed; with data
 test("a server that stops ends its watches with `server stopped`, at once", async () => {
   const server = await startServer({ ...FREE_PORTS, dataDirectory: { inMemory: true } });
   const { channel } = channelTo(server);
-  const created = deferred<void>();
-  const ended = deferred<{ code: number; message: string }>();
+  const created = Promise.withResolvers<void>();
+  const ended = Promise.withResolvers<{ code: number; message: string }>();
   const stream = channel.stream(
     Watch.Watch.path,
     { waitForReady: true },

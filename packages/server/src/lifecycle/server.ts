@@ -1,3 +1,4 @@
+import { whyUnsupported } from "@conclave/base";
 import { checkNames } from "../config/check-kinds.ts";
 import { electionTimeoutWarningOf } from "../config/election-timeout.ts";
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
@@ -42,6 +43,8 @@ export async function startServer(
         'start it with Node ("conclave serve") and connect to it from Bun',
     );
   }
+  const unsupported = whyUnsupported();
+  if (unsupported !== null) throw new Error(unsupported);
   checkNames(services, ["logger", "resources", "isEtcd"]);
   const config = resolveServerConfig(options);
   // `conclave serve` reports unused settings itself, by the names under which the user gave them.

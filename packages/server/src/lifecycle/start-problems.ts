@@ -83,6 +83,6 @@ async function listenOnce(url: EndpointUrl): Promise<void> {
 function problemOf(attempt: Promise<unknown>): Promise<Error | null> {
   return attempt.then(
     () => null,
-    (error: unknown) => (error instanceof Error ? error : new Error(String(error))),
+    (error: unknown) => (Error.isError(error) ? error : new Error(String(error))),
   );
 }

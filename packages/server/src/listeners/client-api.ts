@@ -1,4 +1,4 @@
-import { deferred, type Timer } from "@conclave/base";
+import type { Timer } from "@conclave/base";
 import {
   createRpcServer,
   type RpcServer,
@@ -107,7 +107,7 @@ export class ClientApi {
 
   async #closeIdleUntil(drained: Promise<unknown>): Promise<void> {
     const { clock } = this.#member;
-    const timedOut = deferred<void>();
+    const timedOut = Promise.withResolvers<void>();
     const timers: Timer[] = [clock.setTimer(DRAIN_TIMEOUT_MS, () => timedOut.resolve())];
     for (let atMs = IDLE_TIMEOUT_MS; atMs < DRAIN_TIMEOUT_MS; atMs += IDLE_TIMEOUT_MS) {
       timers.push(clock.setTimer(atMs, () => this.server.closeIdleConnections()));

@@ -9,7 +9,7 @@ import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
-import { deferred, systemClock } from "@conclave/base";
+import { systemClock } from "@conclave/base";
 import { expect, onTestFinished, test } from "vitest";
 import { resolveServerConfig } from "../config/resolve.ts";
 import { silentLogger } from "../observe/logger.ts";
@@ -40,8 +40,8 @@ test.each([
   { when: "after", isEarly: false },
 ])("data that a client sends $when the member is ready arrives completely", async ({ isEarly }) => {
   const listener = await Listener.listen(url, systemClock());
-  const http1 = deferred<string>();
-  const http2 = deferred<string>();
+  const http1 = Promise.withResolvers<string>();
+  const http2 = Promise.withResolvers<string>();
   const serve = (): void => {
     listener.serve({
       onHttp1: (socket) => void received(socket, 18).then(http1.resolve),

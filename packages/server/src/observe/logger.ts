@@ -129,7 +129,7 @@ function jsonLine(level: LogLevel, time: string, message: string, fields: LogFie
 function jsonValue(value: LogFieldValue): unknown {
   if (typeof value === "bigint") return value.toString(16);
   if (typeof value === "string") return cut(value);
-  if (value instanceof Error) return cut(errorText(value));
+  if (Error.isError(value)) return cut(errorText(value));
   if (Array.isArray(value)) return value.map(cut);
   return value;
 }
@@ -146,7 +146,7 @@ function textLine(level: LogLevel, time: string, message: string, fields: LogFie
 
 function textValue(value: LogFieldValue): string {
   if (typeof value === "bigint") return value.toString(16);
-  if (value instanceof Error) return quoteIfNeeded(errorText(value));
+  if (Error.isError(value)) return quoteIfNeeded(errorText(value));
   if (Array.isArray(value)) return value.map(quoteIfNeeded).join(",");
   return quoteIfNeeded(String(value));
 }
@@ -159,7 +159,7 @@ function quoteIfNeeded(text: string): string {
 function errorText(error: Error): string {
   const isBug = error.name === "InvariantViolation" || error.name === "TypeError";
   const own = isBug && error.stack !== undefined ? error.stack : `${error.name}: ${error.message}`;
-  return error.cause instanceof Error ? `${own} (caused by ${errorText(error.cause)})` : own;
+  return Error.isError(error.cause) ? `${own} (caused by ${errorText(error.cause)})` : own;
 }
 
 function cut(text: string): string {

@@ -1,7 +1,7 @@
 // @module-tag monitoring
 // @module-tag needs/node
 
-import { deferred, exponentialBounds, Histogram, InvariantViolation } from "@conclave/base";
+import { exponentialBounds, Histogram, InvariantViolation } from "@conclave/base";
 import { expect, test } from "vitest";
 import { MetricsRegistry, SERIES_MAX } from "./metrics.ts";
 
@@ -81,7 +81,7 @@ test("a scrape waits for slow readings, and concurrent scrapes share them", asyn
   const registry = new MetricsRegistry();
   let size = 0;
   let asked = 0;
-  const found = deferred<void>();
+  const found = Promise.withResolvers<void>();
   registry.beforeScrape(async () => {
     asked += 1;
     await found.promise;

@@ -1,4 +1,4 @@
-import { deferred, systemClock } from "@conclave/base";
+import { systemClock } from "@conclave/base";
 import { type MemberId, type Membership, membershipOf } from "@conclave/raft";
 import { type ClusterMember, StateMachine } from "@conclave/state-machine";
 import { applyEntry } from "../member/state/apply-entry.ts";
@@ -50,7 +50,7 @@ export class OfflineMember {
       throw new DataDirectoryError("FOREIGN", `${path} contains no Conclave data`);
     }
     const clock = systemClock({ keepsProcessAlive: true });
-    const { promise: failed, reject: fail } = deferred<never>();
+    const { promise: failed, reject: fail } = Promise.withResolvers<never>();
     failed.catch(() => {}); // handled where it is awaited
     const storage = await Promise.race([
       openStorage(path, { identity: profile, clock, onFatal: fail, isLastCopy: true, ...options }),

@@ -2,7 +2,7 @@
 // @module-tag needs/node
 
 import type { LookupAddress } from "node:dns";
-import { deferred, VirtualClock } from "@conclave/base";
+import { VirtualClock } from "@conclave/base";
 import { parseTarget } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { LOOKUP_PATIENCE_MS, rememberingAddresses } from "./known-addresses.ts";
@@ -10,7 +10,7 @@ import { LOOKUP_PATIENCE_MS, rememberingAddresses } from "./known-addresses.ts";
 function dialer() {
   const clock = new VirtualClock();
   const events: string[] = [];
-  let lookup = deferred<readonly LookupAddress[]>();
+  let lookup = Promise.withResolvers<readonly LookupAddress[]>();
   const dial = rememberingAddresses(
     ({ resolved }) => {
       events.push(`dial ${resolved}`);
@@ -28,7 +28,7 @@ function dialer() {
     if (found instanceof Error) lookup.reject(found);
     else lookup.resolve([{ address: found, family: 4 }]);
     await lookup.promise.catch(() => {});
-    lookup = deferred();
+    lookup = Promise.withResolvers();
   };
   return { clock, events, connect, answer };
 }

@@ -52,7 +52,7 @@ export function refusalOf(
     return { exitCode: exitCodes.refused, message };
   }
   if (error instanceof UsageError) return { exitCode: exitCodes.refused, message: error.message };
-  if (!(error instanceof Error)) return { exitCode: exitCodes.failed, message: String(error) };
+  if (!Error.isError(error)) return { exitCode: exitCodes.failed, message: String(error) };
   if (dataDirectoryRefusals.has(error.name)) {
     return { exitCode: exitCodes.refused, message: oneLine(error.message) };
   }
@@ -83,7 +83,7 @@ export function refusalsOf(
 
 /** The message followed by those of its causes, such as the system's error for a disk. */
 function withCauses({ message, cause }: Error): string {
-  return cause instanceof Error ? `${message}: ${withCauses(cause)}` : message;
+  return Error.isError(cause) ? `${message}: ${withCauses(cause)}` : message;
 }
 
 function oneLine(text: string): string {

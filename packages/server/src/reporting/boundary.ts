@@ -58,7 +58,7 @@ export class Boundary {
     const nowMs = this.clock.nowMs();
     if (nowMs - (this.#loggedMs.get(reporter) ?? -Infinity) < LOG_INTERVAL_MS) return;
     this.#loggedMs.set(reporter, nowMs);
-    const error = thrown instanceof Error ? (thrown.stack ?? thrown.message) : typeof thrown;
+    const error = Error.isError(thrown) ? (thrown.stack ?? thrown.message) : typeof thrown;
     this.#logger.error(FAILURE_MESSAGE, { reporter, failures, error });
   }
 

@@ -217,7 +217,7 @@ export async function takeLock(
     });
   } catch (error) {
     // LevelDB wraps the underlying error in `cause`; the disk throws it directly.
-    const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
+    const cause = Error.isError(error) && error.cause !== undefined ? error.cause : error;
     if (errorCode(cause) === "LEVEL_LOCKED") {
       throw new DataDirectoryError("LOCKED", `${path} is in use by another process`, { cause });
     }

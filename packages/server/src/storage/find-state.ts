@@ -124,7 +124,7 @@ export async function openState(path: string, options: StorageOptions): Promise<
     await disk.syncDirectory(dirname(path));
     return store;
   } catch (error) {
-    const cause = error instanceof Error ? error.cause : undefined;
+    const cause = Error.isError(error) ? error.cause : undefined;
     if (errorCode(error) !== "LEVEL_DATABASE_NOT_OPEN") throw error;
     const message = `${path} cannot be opened: ${textOf(cause)}`;
     throw new DataDirectoryError(isCorruption(error) ? "DAMAGED" : "UNWRITABLE", message, {

@@ -25,8 +25,7 @@ export class ServiceTally {
     const listing = listingOf(bytesOf(key).toString(), Buffer.from(value).toString());
     const name = listing === null ? "" : serviceOf(listing.endpoint);
     if (listing === null || name === "" || name.length > NAME_MAX) return;
-    const instances = this.#services.get(name) ?? new Map<string, Status>();
-    this.#services.set(name, instances);
+    const instances = this.#services.getOrInsertComputed(name, () => new Map<string, Status>());
     const { endpoint, isRegistered } = listing;
     if (isRegistered || !instances.has(endpoint.key)) instances.set(endpoint.key, endpoint.status);
     this.#count += 1;

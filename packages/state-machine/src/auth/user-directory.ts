@@ -360,7 +360,7 @@ export class UserDirectory {
   }
 
   #addHolder(role: string, user: ByteString): void {
-    this.#holders.set(role, (this.#holders.get(role) ?? new Set<ByteString>()).add(user));
+    this.#holders.getOrInsertComputed(role, () => new Set<ByteString>()).add(user);
   }
 
   #removeHolder(role: string, user: ByteString): void {

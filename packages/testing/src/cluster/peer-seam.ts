@@ -263,8 +263,7 @@ export class MessageTampering {
 
   /** @returns a random earlier message */
   #remember(link: string, message: Uint8Array): Uint8Array | undefined {
-    const remembered = this.#remembered.get(link) ?? [];
-    this.#remembered.set(link, remembered);
+    const remembered = this.#remembered.getOrInsertComputed(link, () => []);
     const at = nextBelow(this.#prng, REMEMBERED);
     const old = remembered[at % (remembered.length || 1)];
     if (remembered.length < REMEMBERED) remembered.push(Uint8Array.from(message));

@@ -2,7 +2,6 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { deferred } from "@conclave/base";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";
@@ -17,7 +16,7 @@ describeEachServer(
       const [leader, candidate] = [await clients.connect(), await clients.connect()];
       const term = await leader.election("boss").campaign({ value: "first" });
       const stop = new AbortController();
-      const leads = deferred<void>();
+      const leads = Promise.withResolvers<void>();
       const leading = candidate
         .election("boss", { value: "second" })
         .lead(() => leads.resolve(), { signal: stop.signal });

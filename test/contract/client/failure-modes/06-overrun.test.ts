@@ -3,7 +3,6 @@
 // @module-tag needs/servers
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "@conclave/base";
 import type { Term } from "@conclave/client";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../../support/client-support.ts";
@@ -19,7 +18,7 @@ describeEachServer(
       const client = await clients.connect();
       const administrator = await clients.connect();
       const stop = new AbortController();
-      const ending = deferred<void>();
+      const ending = Promise.withResolvers<void>();
       const overran: Term[] = [];
       let terms = 0;
       let running = 0;

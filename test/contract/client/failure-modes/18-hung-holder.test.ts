@@ -3,7 +3,6 @@
 // @module-tag slow
 // @module-tag needs/servers
 
-import { deferred } from "@conclave/base";
 import { expect, test } from "vitest";
 import { clientsOf } from "../../../support/client-support.ts";
 import { describeEachServer } from "../../../support/each-server.ts";
@@ -38,7 +37,7 @@ describeEachServer(
 
     test("work that hangs without blocking its thread loses the lock after maxHold, and the next waiter gets it", async () => {
       const [holder, other] = [await clients.connect(), await clients.connect()];
-      const begun = deferred<void>();
+      const begun = Promise.withResolvers<void>();
       const hung = holder.locks.request("job", { maxHold: "200ms" }, (lock) => {
         begun.resolve();
         return new Promise((resolve) => lock.signal.addEventListener("abort", resolve));

@@ -207,7 +207,7 @@ export async function saveSnapshotBytes(
   } catch (error) {
     await rm(partPath, { force: true });
     // The error of a failed write does not include the path.
-    if (error instanceof Error && "syscall" in error && !error.message.includes(path)) {
+    if (Error.isError(error) && "syscall" in error && !error.message.includes(path)) {
       error.message += ` '${path}'`;
     }
     throw error;

@@ -1,4 +1,3 @@
-import { type Deferred, deferred } from "@conclave/base";
 import { KV, type RangeResponse } from "@conclave/wire";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
@@ -94,13 +93,13 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   readonly #state: MirrorState<T>;
   readonly #stop = new AbortController();
   readonly #readers = new Set<BatchReader<T>>();
-  readonly #ready = deferred<void>();
+  readonly #ready = Promise.withResolvers<void>();
   readonly #listener: (batch: MirrorBatch<T>) => void;
   #hasSnapshot = false;
   #synced = false;
   /** Incremented whenever the store's revision history is discontinuous. */
   #storeEpoch = 0;
-  #advanced: Deferred<void> = deferred();
+  #advanced: PromiseWithResolvers<void> = Promise.withResolvers();
   #confirming: Promise<void> | null = null;
   /** `error` is why it ended; `readerError` is what loops reject with. */
   #over: { readonly error: unknown; readonly readerError: unknown } | null = null;
@@ -318,7 +317,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
 
   #wake(): void {
     this.#advanced.resolve();
-    this.#advanced = deferred();
+    this.#advanced = Promise.withResolvers();
   }
 
   /**

@@ -1,4 +1,4 @@
-import { deferred, nextBelow, Status } from "@conclave/base";
+import { nextBelow, Status } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
 import { notDirect, tooManyBindings } from "@conclave/wire";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
@@ -119,7 +119,7 @@ export class Bindings {
     const { bindingNetwork, upkeep } = this.#runtime;
     const network = bindingNetwork ?? systemNetwork(this.#connectionOptions, upkeep);
     if (typeof network === "string") return { reason: network, settled: async () => {} };
-    const first = deferred<void>();
+    const first = Promise.withResolvers<void>();
     const binding = {
       reason: "connecting" as Reason,
       settled: async () => {

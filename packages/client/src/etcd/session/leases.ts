@@ -1,4 +1,3 @@
-import { deferred } from "@conclave/base";
 import { Lease } from "@conclave/wire";
 import { must, type Rules } from "../../support/arguments/arguments.ts";
 import {
@@ -190,7 +189,7 @@ export async function renewOnce(
     return (await transport.call(Lease.LeaseKeepAlive, { ID: leaseId }, "idempotent", bounds)).TTL;
   };
   return await retry(runtime, { ...RENEW_RETRIES, signal, retryIf }, async () => {
-    const answer = deferred<number>();
+    const answer = Promise.withResolvers<number>();
     const listener: KeepAliveStreamListener = {
       onResponse: (_stream, _sentAtMs, ttlSeconds) => answer.resolve(ttlSeconds),
       onBroken: (_stream, error) => answer.reject(error),

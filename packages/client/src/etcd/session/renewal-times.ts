@@ -1,5 +1,3 @@
-import { type Deferred, deferred } from "@conclave/base";
-
 /** The latency of a session's renewals, compared with its margin. */
 export interface SessionTiming {
   /** The number of recent renewals measured, at most 100. */
@@ -24,7 +22,7 @@ const SLOW_RENEWALS_IN_MARGIN = 3;
 export class RenewalTimes {
   readonly #marginMs: number;
   readonly #tookMs: number[] = [];
-  #next: Deferred<void> = deferred();
+  #next: PromiseWithResolvers<void> = Promise.withResolvers();
 
   constructor(marginMs: number) {
     this.#marginMs = marginMs;
@@ -39,7 +37,7 @@ export class RenewalTimes {
   /** Wakes the readers, so that they check their signal. */
   wake(): void {
     this.#next.resolve();
-    this.#next = deferred();
+    this.#next = Promise.withResolvers();
   }
 
   get timing(): SessionTiming {

@@ -1,5 +1,5 @@
 /** Recognizes failures that last until a configuration changes, so that `connect` reports them. */
-import { type Clock, type Deferred, deferred } from "@conclave/base";
+import type { Clock } from "@conclave/base";
 import {
   type CallStatus,
   type Channel,
@@ -55,9 +55,9 @@ export class MisconfigurationDetector {
   readonly #endpoints: readonly string[];
   readonly #hasTls: boolean;
   readonly #clock: Clock;
-  readonly #found: Record<Misconfiguration, Deferred<LastingFailure>> = {
-    scheme: deferred(),
-    tls: deferred(),
+  readonly #found: Record<Misconfiguration, PromiseWithResolvers<LastingFailure>> = {
+    scheme: Promise.withResolvers(),
+    tls: Promise.withResolvers(),
   };
   /** The endpoints whose latest failure was a lasting one. */
   readonly #misconfigured = new Map<string, Misconfiguration>();

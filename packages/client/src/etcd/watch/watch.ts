@@ -1,4 +1,3 @@
-import { type Deferred, deferred } from "@conclave/base";
 import { EventType, FilterType, type Event as WireEvent } from "@conclave/wire";
 import { checkOptions, mustCount, type Rules } from "../../support/arguments/arguments.ts";
 import { rejectSurplus } from "../../support/arguments/surplus.ts";
@@ -181,7 +180,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     () => this.#takeBuffered(),
     () => this.#leave(null),
   );
-  readonly #starters: Deferred<number>[] = [];
+  readonly #starters: PromiseWithResolvers<number>[] = [];
   #startedAt: number | null = null;
   /** The revision of the first event that was dropped unread; null if none was. */
   #droppedFrom: number | null = null;
@@ -238,7 +237,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (refusal !== null) return refusal;
     if (this.#startedAt !== null) return Promise.resolve(this.#startedAt);
     if (this.#over !== null) return Promise.reject(this.#over.error ?? endedEarly());
-    const starter = deferred<number>();
+    const starter = Promise.withResolvers<number>();
     this.#starters.push(starter);
     return starter.promise;
   }

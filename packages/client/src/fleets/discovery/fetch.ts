@@ -1,5 +1,5 @@
 /** HTTP requests to a service: which instances get a request, and which of them count as failed. */
-import { type Clock, deferred, lenientClock, type Timer, withoutUndefined } from "@conclave/base";
+import { type Clock, lenientClock, type Timer, withoutUndefined } from "@conclave/base";
 import { checkOptions, must, type RuleTable } from "../../support/arguments/arguments.ts";
 import { type Duration, timeoutMsOf } from "../../support/arguments/limits.ts";
 import { OperationLimit, orAborted } from "../../support/async/abort.ts";
@@ -94,7 +94,7 @@ class Attempts implements Disposable {
   readonly #tried = new Set<string>();
   /** Oldest first. */
   readonly #pending: Attempt[] = [];
-  #started = deferred<null>();
+  #started = Promise.withResolvers<null>();
 
   constructor(service: string, balancer: Balancer, path: string, init: RequestInit, key?: string) {
     this.#service = service;
@@ -127,7 +127,7 @@ class Attempts implements Disposable {
   /** Requires: an attempt is pending. */
   async firstResponse(limit: AbortSignal): Promise<Response> {
     for (;;) {
-      this.#started = deferred();
+      this.#started = Promise.withResolvers();
       const ends = this.#pending.map(async (attempt) => ({ attempt, ...(await attempt.result) }));
       const ended = await orAborted(Promise.race([...ends, this.#started.promise]), limit).catch(
         () => null,

@@ -1,4 +1,3 @@
-import { type Deferred, deferred } from "@conclave/base";
 import { HEALTH_PREFIX } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import { NO_NAMESPACE } from "../../etcd/kv/keys.ts";
@@ -64,9 +63,9 @@ export class Registration implements AsyncDisposable {
   readonly #reporter: ErrorReporter;
   readonly #state = new Latest<RegistrationState>("starting");
   /** Callers of `register` and `update`, with the version that each waits for. */
-  readonly #waiters = new Map<Deferred<void>, number>();
-  readonly #drained = deferred<void>();
-  readonly #ended = deferred<void>();
+  readonly #waiters = new Map<PromiseWithResolvers<void>, number>();
+  readonly #drained = Promise.withResolvers<void>();
+  readonly #ended = Promise.withResolvers<void>();
   readonly #stops: (() => void)[] = [];
   /** Changed only by `#dispatch`. */
   #machine: Machine;
@@ -221,7 +220,7 @@ export class Registration implements AsyncDisposable {
   async settled(limit: AbortSignal): Promise<void> {
     const { version, writtenVersion } = this.#machine;
     if (writtenVersion >= version) return;
-    const waiter = deferred<void>();
+    const waiter = Promise.withResolvers<void>();
     this.#waiters.set(waiter, version);
     try {
       await orAborted(waiter.promise, limit);

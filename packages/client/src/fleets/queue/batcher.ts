@@ -1,4 +1,4 @@
-import { assert, type Deferred, deferred } from "@conclave/base";
+import { assert } from "@conclave/base";
 import { DEFAULT_TXN_OPS_MAX } from "@conclave/wire";
 
 /** Operations of the items in one transaction. A server accepts 128, and the batch as a whole needs up to 14. Count. */
@@ -9,7 +9,7 @@ const BYTES_MAX = 512 * 1024;
 
 export interface Entry<Item, Result> {
   readonly item: Item;
-  readonly settled: Deferred<Result>;
+  readonly settled: PromiseWithResolvers<Result>;
 }
 
 interface BatchWriter<Item, Result> {
@@ -37,7 +37,7 @@ export class Batcher<Item, Result> {
   }
 
   add(item: Item): Entry<Item, Result> {
-    const entry = { item, settled: deferred<Result>() };
+    const entry = { item, settled: Promise.withResolvers<Result>() };
     this.#waiting.push(entry);
     if (!this.#isRunning) void this.#run();
     return entry;

@@ -1,4 +1,3 @@
-import { type Deferred, deferred } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { orAborted } from "../../support/async/abort.ts";
 
@@ -12,7 +11,7 @@ const WAIT_MAX_MS = 300_000;
 export class IsolationGate {
   readonly #context: ClientContext;
   readonly #jobs = new Set<Promise<void>>();
-  #opened: Deferred<void> | null = null;
+  #opened: PromiseWithResolvers<void> | null = null;
 
   constructor(context: ClientContext) {
     this.#context = context;
@@ -24,7 +23,7 @@ export class IsolationGate {
 
   /** Keeps other jobs from starting until {@link open}. Requires: the gate is open. */
   close(): void {
-    this.#opened = deferred();
+    this.#opened = Promise.withResolvers();
   }
 
   open(): void {

@@ -1,5 +1,4 @@
 import { format } from "node:util";
-import { deferred } from "@conclave/base";
 import { FailureLog } from "../../lifecycle/failure-log.ts";
 import { refuseLazy, unfinishedWorkError } from "../../lifecycle/lazy-results.ts";
 import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
@@ -179,7 +178,7 @@ export class WorkerLoop<T> {
 
   async #freeSlots(): Promise<number> {
     while (this.#running >= this.#options.concurrency) {
-      const free = deferred<void>();
+      const free = Promise.withResolvers<void>();
       this.#onSlotFree = free.resolve;
       await free.promise;
     }

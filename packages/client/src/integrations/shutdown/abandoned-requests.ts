@@ -4,7 +4,7 @@
  * to a closed connection. They cannot be told from a slow handler, so no request causes a warning.
  */
 import type { ServerResponse } from "node:http";
-import { type Clock, deferred } from "@conclave/base";
+import type { Clock } from "@conclave/base";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 
 /** The most requests that are remembered. Count. Beyond it, the oldest is forgotten. */
@@ -28,7 +28,7 @@ export class AbandonedRequests {
   }
 
   add(method: string, response: Pick<ServerResponse, "writeHead" | "end">): void {
-    const { promise: answered, resolve } = deferred<void>();
+    const { promise: answered, resolve } = Promise.withResolvers<void>();
     const isSafe = SAFE_METHODS.has(method);
     const hungUpAtMs = this.#clock.nowMs();
     const request = { isSafe, hungUpAtMs, answered };

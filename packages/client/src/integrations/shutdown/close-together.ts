@@ -1,4 +1,3 @@
-import { deferred } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { warnOfUnseenLoss } from "../../lifecycle/shutdown-warnings.ts";
 
@@ -11,7 +10,7 @@ export async function closeTogether(
   graceMs: number,
   afterDrains: () => Promise<void>,
 ): Promise<void> {
-  const drains = clients.map(() => deferred<void>());
+  const drains = clients.map(() => Promise.withResolvers<void>());
   const ready = Promise.all(drains.map(({ promise }) => promise)).then(afterDrains);
   const closes = clients.map(async (client, index) => {
     const afterDrain = () => {

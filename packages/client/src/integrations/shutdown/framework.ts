@@ -3,7 +3,6 @@
  * and may then exit. Next.js has no hook between its last response and `process.exit`, so the only
  * way to run after its requests is to delay that call.
  */
-import { deferred } from "@conclave/base";
 import { delayListener, isOrderlyExit, programListeners } from "./process-signals.ts";
 
 /** Marks a listener that is delayed already, possibly by another copy of the SDK. */
@@ -15,7 +14,7 @@ const IS_DELAYED = Symbol.for("conclave.delayed");
  * @returns a function that ends the delay
  */
 export function delayProgramListeners(signals: readonly NodeJS.Signals[]): () => void {
-  const released = deferred<void>();
+  const released = Promise.withResolvers<void>();
   let isReleased = false;
   const delayAll = (): void => {
     if (isReleased) return;
@@ -41,7 +40,7 @@ export function delayProgramListeners(signals: readonly NodeJS.Signals[]): () =>
 /** Delays an orderly `process.exit`. An exit that reports a failure still happens at once. */
 export class DelayedExit {
   readonly #exit = process.exit;
-  readonly #requested = deferred<void>();
+  readonly #requested = Promise.withResolvers<void>();
   readonly #replacement: (code?: number) => void;
   #state: "delaying" | "released" | { readonly code: number | undefined } = "delaying";
 

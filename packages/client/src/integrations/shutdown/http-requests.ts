@@ -4,7 +4,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { Server } from "node:net";
-import { type Clock, deferred, systemClock, type Timer } from "@conclave/base";
+import { type Clock, systemClock, type Timer } from "@conclave/base";
 import { AbandonedRequests } from "./abandoned-requests.ts";
 
 type Request = Pick<IncomingMessage, "method" | "url">;
@@ -64,7 +64,7 @@ export class HttpRequests implements Disposable {
 
   /** Resolves when no request is in progress, and there has been none for `quietMs`. */
   quiet(clock: Clock, quietMs: number): Promise<void> {
-    const quiet = deferred<void>();
+    const quiet = Promise.withResolvers<void>();
     let timer: Timer | null = null;
     this.#onChange = () => {
       timer?.cancel();

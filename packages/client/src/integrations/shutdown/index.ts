@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type { Server } from "node:net";
-import { deferred, systemClock } from "@conclave/base";
+import { systemClock } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import { Schedule } from "../../fleets/jobs/schedule.ts";
 import { describeError } from "../../lifecycle/failure-log.ts";
@@ -179,7 +179,7 @@ function listen(clients: readonly Client[], options: ShutdownOptions, hookName: 
   const serverStep = server == null ? null : new ServerStep(server, signals);
   const shutdowns = processShutdowns();
   const started = new AbortController();
-  const closed = deferred<void>();
+  const closed = Promise.withResolvers<void>();
   allowManyListeners(started.signal);
   const drainedHook = onDrained == null ? undefined : () => runHook(onDrained, hookName, graceMs);
   const afterDrains = async () =>

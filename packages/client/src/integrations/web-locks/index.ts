@@ -158,8 +158,7 @@ export function webLocks(client: Client, options: WebLocksOptions = {}): WebLock
   checkOptions(options, { prefix: 0 } satisfies Rules<WebLocksOptions>);
   checkSameRelease(client, "webLocks");
   const prefix = options.prefix ?? "web-locks/";
-  const requests = requestsByClient.get(client) ?? new OwnRequests(client);
-  requestsByClient.set(client, requests);
+  const requests = requestsByClient.getOrInsertComputed(client, () => new OwnRequests(client));
   return {
     async request<Result>(given: string, ...rest: readonly unknown[]): Promise<Result> {
       const [settings, body] = rest.length === 1 ? [{}, rest[0]] : rest;

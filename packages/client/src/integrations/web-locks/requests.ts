@@ -4,7 +4,6 @@
  * client, so queries and steals take that into account.
  */
 
-import { deferred } from "@conclave/base";
 import type { Client } from "../../client.ts";
 import type { Lock } from "../../recipes/locks/locks.ts";
 import type { LockQuery, QueuedLock } from "../../recipes/locks/query.ts";
@@ -29,7 +28,7 @@ class OwnRequest {
   readonly name: string;
   readonly settings: RequestSettings;
   /** Resolves when the request is granted or over. */
-  readonly decided = deferred<void>();
+  readonly decided = Promise.withResolvers<void>();
   /** Null until it is granted. */
   fence: number | null = null;
   isOver = false;
@@ -63,8 +62,8 @@ export class OwnRequests {
     use: (lock: Lock | null) => Result | Promise<Result>,
   ): Promise<Result> {
     const request = new OwnRequest(name, settings);
-    const requests = this.#requests.get(name) ?? new Set();
-    this.#requests.set(name, requests.add(request));
+    const requests = this.#requests.getOrInsertComputed(name, () => new Set());
+    requests.add(request);
     const end = (): void => {
       request.isOver = true;
       request.decided.resolve();

@@ -3,7 +3,6 @@
  * (`ownership/mutex/leave.ts`), and also reads what the error needs to name the holder. A waiter
  * for which that would be too expensive just deletes its entry.
  */
-import { deferred } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Comparison } from "../../etcd/kv/compare.ts";
 import { op, type RangeResult } from "../../etcd/kv/op.ts";
@@ -65,7 +64,7 @@ export class LastAttempts {
   ): Leaving | null {
     if (!this.#mayAttempt(entry, last)) return null;
     const context = this.#context;
-    const { promise: response, resolve: respond } = deferred<LeaveResult | null>();
+    const { promise: response, resolve: respond } = Promise.withResolvers<LeaveResult | null>();
     const carried: string[] = [];
     let mayCarry = this.#mayCarryReads(entry);
     const read = (name: string, timeoutMs: number): Promise<RangeResult> =>

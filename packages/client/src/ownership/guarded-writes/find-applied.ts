@@ -3,7 +3,6 @@
  * response was lost.
  */
 
-import { deferred } from "@conclave/base";
 import {
   DEFAULT_TXN_OPS_MAX,
   FilterType,
@@ -211,7 +210,7 @@ async function watchTraces(
     activeClock,
   });
   const found = new Set<number>();
-  const isComplete = deferred<boolean>();
+  const isComplete = Promise.withResolvers<boolean>();
   const isTrace = ({ kv }: WatchResponse["events"][number]): boolean =>
     kv!.modRevision <= top && (!isPut(write) || putAt(write, kv!) > 0);
   // The response to a progress request follows all events up to its revision.

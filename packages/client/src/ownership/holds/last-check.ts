@@ -29,9 +29,8 @@ export class LastChecks {
   /** Calls `onGone` if a key of the entry is missing. Requires: its session is being closed. */
   add(entry: Entry, onGone: () => void): void {
     if (this.#context.connection.state === "disconnected") return;
-    const checks = this.#checks.get(entry.session) ?? [];
+    const checks = this.#checks.getOrInsertComputed(entry.session, () => []);
     checks.push({ entry, onGone });
-    this.#checks.set(entry.session, checks);
     entry.session.beforeRevoke((timeoutMs) => {
       this.#remember(entry.session.end(), checks);
       return this.#run(checks, timeoutMs);
@@ -47,7 +46,7 @@ export class LastChecks {
   #remember(revocation: Promise<void>, checks: readonly Check[]): void {
     const names = new Set(checks.flatMap(({ entry }) => entry.names));
     for (const name of names) {
-      this.#revocations.set(name, (this.#revocations.get(name) ?? new Set()).add(revocation));
+      this.#revocations.getOrInsertComputed(name, () => new Set()).add(revocation);
     }
     void revocation.then(() => {
       for (const name of names) {

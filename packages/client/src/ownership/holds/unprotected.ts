@@ -1,5 +1,4 @@
 /** Finds the callbacks of leaders and shards whose work goes on without the hold. */
-import { deferred } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { refuseLazy } from "../../lifecycle/lazy-results.ts";
 import { JointSignal, onAbort, pause } from "../../support/async/abort.ts";
@@ -48,7 +47,7 @@ export async function runProtected(
   protection: Protection,
   callback: () => unknown,
 ): Promise<void> {
-  const overdue = deferred<never>();
+  const overdue = Promise.withResolvers<never>();
   let watching: AbortController | undefined;
   const stopListening = onAbort(protection.held.over, () => {
     watching = new AbortController();

@@ -3,7 +3,7 @@
 // @module-tag slow
 
 import { setImmediate as turn } from "node:timers/promises";
-import { deferred, VirtualClock } from "@conclave/base";
+import { VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
 import { ClientContext } from "../../etcd/context.ts";
 import { NO_NAMESPACE, textOf } from "../../etcd/kv/keys.ts";
@@ -72,7 +72,7 @@ test("a key is not watched if no request is in flight, or the only one has arriv
   keys.add("certain").add("arrived");
   releases.add(lost, "certain", { again: false });
   for (const key of ["arrived", "late"])
-    releases.add(lost, key, { again: true, inFlight: deferred().promise });
+    releases.add(lost, key, { again: true, inFlight: Promise.withResolvers().promise });
   await turn();
   expect([...watches.keys()]).toEqual(["late"]);
   await arrive("late");
@@ -84,7 +84,7 @@ test.each([
   { outcome: "unknown", watched: 1 },
 ] as const)("after its only request failed as $outcome, $watched keys are watched", async (row) => {
   const { releases, lost, watches, pass } = rig();
-  const request = deferred<void>();
+  const request = Promise.withResolvers<void>();
   releases.add(lost, "a", { again: true, inFlight: request.promise });
   await pass(1);
   request.reject(new ConclaveError("UNAVAILABLE", row.outcome, "failed"));
@@ -94,7 +94,7 @@ test.each([
 
 test("a key is deleted even if the response to its creation precedes its event", async () => {
   const { releases, lost, keys, watches, pass } = rig();
-  const request = deferred<void>();
+  const request = Promise.withResolvers<void>();
   releases.add(lost, "a", { again: true, inFlight: request.promise });
   await pass(1);
   keys.add("a");

@@ -1,4 +1,4 @@
-import { type Clock, type Deferred, deferred } from "@conclave/base";
+import type { Clock } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { inDoubt, orAborted } from "../../support/async/abort.ts";
 import { Patience } from "../transact/contention/patience.ts";
@@ -8,7 +8,7 @@ import type { Name } from "./latch-format.ts";
 export interface Count {
   readonly by: Name | undefined;
   /** The remaining count after it. */
-  readonly left: Deferred<number>;
+  readonly left: PromiseWithResolvers<number>;
   isSent: boolean;
   isCancelled: boolean;
 }
@@ -40,7 +40,12 @@ export class LatchBatcher {
     signal: AbortSignal,
     timeoutMs: number | undefined,
   ): Promise<number> {
-    const count: Count = { by, left: deferred(), isSent: false, isCancelled: signal.aborted };
+    const count: Count = {
+      by,
+      left: Promise.withResolvers(),
+      isSent: false,
+      isCancelled: signal.aborted,
+    };
     const queue = this.#queues.get(latch) ?? { waiting: [], patience: new Patience() };
     queue.waiting.push(count);
     using _caller = queue.patience.addCaller(this.#clock, timeoutMs);

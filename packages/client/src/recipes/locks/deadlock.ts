@@ -9,7 +9,7 @@
  *   queue or a stream looks the same as one that it does not await, and only the first blocks it,
  *   so a cycle of these causes only a warning.
  */
-import { assert, deferred, type Timer } from "@conclave/base";
+import { assert, type Timer } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import {
   entryFacts,
@@ -106,7 +106,7 @@ export class Deadlocks {
     const { clock, prng } = this.#context.runtime;
     const backoff = new Backoff(prng, FIRST_SEARCH_MS, SEARCH_INTERVAL_MAX_MS);
     const atMs = clock.nowMs() + backoff.nextDelayMs();
-    const { promise: refused, reject: refuse } = deferred<never>();
+    const { promise: refused, reject: refuse } = Promise.withResolvers<never>();
     const times = { announceAtMs: atMs, searchAtMs: atMs };
     using _wait = this.#add({ kind: "certain", entry, held, backoff, refuse, ...times });
     return await Promise.race([waiting, refused]);

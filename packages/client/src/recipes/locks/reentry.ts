@@ -4,7 +4,6 @@
  * A request waits for the conflicting requests that do not enclose it, as it would for those of
  * another task. Requests conflict if they share a name and one of them is exclusive.
  */
-import { type Deferred, deferred } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { CallLimits } from "../../etcd/transport/transport.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
@@ -34,8 +33,8 @@ interface Reentry extends ReentryOptions {
   /** The nested reentries under the lock whose callbacks are running. All reentries share one set. */
   readonly running: Set<Reentry>;
   /** Resolves when its callback has ended. Requests inside it may still be open. */
-  readonly returned: Deferred<void>;
-  readonly closed: Deferred<void>;
+  readonly returned: PromiseWithResolvers<void>;
+  readonly closed: PromiseWithResolvers<void>;
   /** The reentry that keeps it from starting; null unless it is waiting. */
   blocker: Reentry | null;
   isOpen: boolean;
@@ -209,8 +208,8 @@ function open(lock: Hold, options: ReentryOptions, parent: Reentry | null): Reen
     parent,
     children: [],
     running: parent?.running ?? new Set(),
-    returned: deferred(),
-    closed: deferred(),
+    returned: Promise.withResolvers(),
+    closed: Promise.withResolvers(),
     blocker: null,
     isOpen: true,
   };

@@ -1,5 +1,5 @@
 /** Combines a client's concurrent additions to one counter into one transaction. */
-import { type ByteString, type Deferred, deferred, utf8ByteString } from "@conclave/base";
+import { type ByteString, utf8ByteString } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import { bytesFrom } from "../../etcd/kv/keys.ts";
 import { invalidValueError } from "../../etcd/kv/value-codec.ts";
@@ -24,7 +24,7 @@ interface Addition {
   readonly amount: number;
   readonly cache: CounterCache;
   readonly signal: AbortSignal;
-  readonly result: Deferred<number>;
+  readonly result: PromiseWithResolvers<number>;
 }
 
 /** The additions to one key. */
@@ -59,7 +59,7 @@ export class Additions {
       const message = `${LOCAL_WAITERS_MAX} tasks of this client are already waiting for the counter ${JSON.stringify(key)}`;
       throw new ConclaveError("LOCAL_QUEUE_FULL", "not-applied", message);
     }
-    const addition: Addition = { amount, cache, signal, result: deferred() };
+    const addition: Addition = { amount, cache, signal, result: Promise.withResolvers() };
     waiting.add(addition);
     using _caller = patience.addCaller(this.#context.runtime.clock, timeoutMs);
     if (!this.#queues.has(id)) {

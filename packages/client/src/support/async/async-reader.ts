@@ -1,5 +1,3 @@
-import { type Deferred, deferred } from "@conclave/base";
-
 const DONE = { done: true, value: undefined } as const;
 
 /**
@@ -9,7 +7,7 @@ const DONE = { done: true, value: undefined } as const;
 export class AsyncReader<T> implements AsyncIterableIterator<T, undefined> {
   readonly #take: () => IteratorYieldResult<T> | null;
   readonly #onLeft: () => void;
-  readonly #waiting: Deferred<IteratorResult<T, undefined>>[] = [];
+  readonly #waiting: PromiseWithResolvers<IteratorResult<T, undefined>>[] = [];
   #over: { readonly error: unknown } | null = null;
 
   /**
@@ -42,7 +40,7 @@ export class AsyncReader<T> implements AsyncIterableIterator<T, undefined> {
     const taken = this.#take();
     if (taken !== null) return Promise.resolve(taken);
     if (this.#over === null) {
-      const waiting = deferred<IteratorResult<T, undefined>>();
+      const waiting = Promise.withResolvers<IteratorResult<T, undefined>>();
       this.#waiting.push(waiting);
       return waiting.promise;
     }

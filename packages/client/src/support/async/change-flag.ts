@@ -1,10 +1,10 @@
-import { type Clock, deferred, type Timer } from "@conclave/base";
+import type { Clock, Timer } from "@conclave/base";
 import { orAborted } from "./abort.ts";
 
 /** Wakes one loop when it has work. A change that happens while the loop is busy is remembered. */
 export class ChangeFlag implements Disposable {
   readonly #clock: Clock;
-  #raised = deferred<void>();
+  #raised = Promise.withResolvers<void>();
   #alarm: { readonly dueMs: number; readonly timer: Timer } | null = null;
 
   constructor(clock: Clock) {
@@ -26,7 +26,7 @@ export class ChangeFlag implements Disposable {
   /** Waits until the flag is raised, and lowers it. @throws the signal's reason */
   async take(signal: AbortSignal): Promise<void> {
     await orAborted(this.#raised.promise, signal);
-    this.#raised = deferred();
+    this.#raised = Promise.withResolvers();
     this[Symbol.dispose]();
   }
 

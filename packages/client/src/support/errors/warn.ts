@@ -78,9 +78,6 @@ export function listOf(items: readonly string[]): string {
 }
 
 function keysOf(code: WarningCode, { owner = process, topic = "" }: Once): Set<string> {
-  const id = `${code} ${topic}`;
-  const topics = reported.get(owner) ?? new Map<string, Set<string>>();
-  const keys = topics.get(id) ?? new Set<string>();
-  reported.set(owner, topics.set(id, keys));
-  return keys;
+  const topics = reported.getOrInsertComputed(owner, () => new Map());
+  return topics.getOrInsertComputed(`${code} ${topic}`, () => new Set());
 }

@@ -247,4 +247,4 @@ function endWithNpm({ environment }: ProcessHost, instance: RegisteredInstance):
 }
 
 const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);
+  Error.isError(error) ? error.message : String(error);

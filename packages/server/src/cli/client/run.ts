@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { closeSync, constants, openSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
-import { deferred, systemClock, type Timer } from "@conclave/base";
+import { systemClock, type Timer } from "@conclave/base";
 import type { Lock } from "@conclave/client";
 import { codeOfSignal } from "../../process/exit.ts";
 import { isHangupIgnored, type ProcessHost } from "../../process/process-host.ts";
@@ -200,7 +200,7 @@ async function supervise(
   let isTerminating = false;
   let hasGivenUp = false;
   // The command itself may survive SIGKILL, and must not keep this process from reporting a loss.
-  const abandoned = deferred<null>();
+  const abandoned = Promise.withResolvers<null>();
   let killTimer: Timer | undefined;
   const killAfterGrace = (): void => {
     killTimer ??= systemClock().setTimer(graceMs, () => {

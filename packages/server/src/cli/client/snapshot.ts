@@ -96,6 +96,6 @@ function endOfFile(path: string): BackupEnd {
   try {
     return checkFile(path);
   } catch (error) {
-    throw new UsageError(`${path}: ${error instanceof Error ? error.message : error}`);
+    throw new UsageError(`${path}: ${Error.isError(error) ? error.message : error}`);
   }
 }

@@ -79,9 +79,8 @@ function servicesOf({ feed, rights, mayRead }: ViewContext): ReadonlyMap<string,
       if (mayRead(one(key))) readable.push(registered);
     for (const registered of combinedListings(readable)) {
       if (registered.service === "") continue;
-      const instances = services.get(registered.service) ?? [];
+      const instances = services.getOrInsertComputed(registered.service, () => []);
       instances.push(registered);
-      services.set(registered.service, instances);
     }
     return services;
   });

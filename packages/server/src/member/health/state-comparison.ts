@@ -219,9 +219,8 @@ function digestsByIndex(reports: readonly MemberReport[]): Map<number, Map<Membe
   const byIndex = new Map<number, Map<MemberId, number>>();
   for (const { member, checkpoints } of reports) {
     for (const { index, digest } of checkpoints) {
-      const digestOf = byIndex.get(index) ?? new Map<MemberId, number>();
+      const digestOf = byIndex.getOrInsertComputed(index, () => new Map<MemberId, number>());
       digestOf.set(member, digest);
-      byIndex.set(index, digestOf);
     }
   }
   return byIndex;

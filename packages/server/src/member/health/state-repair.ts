@@ -68,7 +68,7 @@ export class StateRepair {
       },
       (error: unknown) => {
         done();
-        this.#o.onFailed(error instanceof Error ? error.message : String(error));
+        this.#o.onFailed(Error.isError(error) ? error.message : String(error));
       },
     );
   }
@@ -101,7 +101,7 @@ export class StateRepair {
         },
         onState: (state) => {
           timer.cancel();
-          if (state instanceof Error) reject(state);
+          if (Error.isError(state)) reject(state);
           else resolve(state);
         },
       });

@@ -1,7 +1,7 @@
 // @module-tag storage
 // @module-tag needs/node
 
-import { deferred, VirtualClock } from "@conclave/base";
+import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { createLogger, silentLogger } from "../../observe/logger.ts";
 import { DiskWatchdog, LeaderWatch, LoopWatchdog, TermWatch } from "./watchdogs.ts";
@@ -17,7 +17,7 @@ function watchedDisk() {
     patienceMs: PATIENCE_MS,
     isOutpaced: () => state.areOthersFast && state.stalledMs > PATIENCE_MS,
     handOver: () => {
-      const { promise, resolve } = deferred<void>();
+      const { promise, resolve } = Promise.withResolvers<void>();
       state.handOvers.push(resolve);
       return promise;
     },

@@ -135,7 +135,7 @@ export class Limits {
       const detail = `may have ${limit} watches on each member; close one first`;
       return account.refuse("watches", detail, client);
     }
-    this.#watchStreams.set(user, (this.#watchStreams.get(user) ?? new Set()).add(stream));
+    this.#watchStreams.getOrInsertComputed(user, () => new Set()).add(stream);
     return null;
   }
 

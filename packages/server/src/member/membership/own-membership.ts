@@ -1,4 +1,4 @@
-import { type Clock, deferred } from "@conclave/base";
+import type { Clock } from "@conclave/base";
 import type { MemberId, Membership, Raft } from "@conclave/raft";
 import { CommandKind, type StateMachine } from "@conclave/state-machine";
 import { Member as MemberMessage } from "@conclave/wire";
@@ -19,7 +19,7 @@ export class SelfPublication {
   readonly #o: Pick<MemberOptions, "id" | "name" | "clientUrls">;
   readonly #machine: Pick<StateMachine, "members">;
   readonly #consensus: Publishing;
-  readonly #done = deferred<void>();
+  readonly #done = Promise.withResolvers<void>();
   #isUnderWay = false;
   #isDone = false;
 

@@ -1,4 +1,3 @@
-import { deferred } from "@conclave/base";
 import type { Consensus } from "../consensus/consensus.ts";
 
 type Reader = Pick<Consensus, "readLinearizable"> & { readonly raft: { readonly leader: bigint } };
@@ -25,7 +24,7 @@ export class CatchUp {
   readonly #startedWithState: boolean;
   readonly #users: InitialUsers | null;
   readonly #identity: Identifying;
-  readonly #done = deferred<void>();
+  readonly #done = Promise.withResolvers<void>();
   #isRequirementMet: () => boolean = () => true;
   #phase: "waiting" | "reading" | "done" = "waiting";
 

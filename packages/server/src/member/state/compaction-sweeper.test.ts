@@ -1,7 +1,6 @@
 // @module-tag storage
 // @module-tag needs/node
 
-import { deferred } from "@conclave/base";
 import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { CompactionRequest, PutRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
@@ -24,7 +23,7 @@ function compacted(voids: number, deletionBytes = 0) {
   machine.apply({ index: 1, term: 1, data: batch.take() }, { onResult: () => {} });
   const sealed: number[] = [];
   let flushedRecords = records.size;
-  let flushed = deferred<number>();
+  let flushed = Promise.withResolvers<number>();
   const store: Pick<DurableStateStore, "seal" | "sync" | "isOverlayFull" | "overlayBytes"> = {
     seal: (index) => {
       sealed.push(index);
@@ -39,7 +38,7 @@ function compacted(voids: number, deletionBytes = 0) {
     flushedRecords = records.size;
     flushed.resolve(machine.appliedIndex);
     await flushed.promise;
-    flushed = deferred<number>();
+    flushed = Promise.withResolvers<number>();
   };
   const callbacks: (() => void)[] = [];
   const sweeper = new CompactionSweeper({

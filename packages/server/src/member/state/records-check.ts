@@ -30,12 +30,12 @@ export class FilesDiffer extends Error {
  */
 export function differenceIn(error: unknown): Error | null {
   if (isTableDamage(error)) return new FilesDiffer(`their structure: ${error.message}`);
-  return error instanceof Error && error.name === NAME ? error : null;
+  return Error.isError(error) && error.name === NAME ? error : null;
 }
 
 /** @returns the error to report if the disk has failed to read a table; otherwise null */
 export function badSectorIn(error: unknown): Error | null {
-  if (!(error instanceof Error) || error.name !== "TableUnreadable") return null;
+  if (!Error.isError(error) || error.name !== "TableUnreadable") return null;
   return errorCode(error.cause) === "EIO" ? new FilesDiffer("a table that fails with EIO") : null;
 }
 

@@ -75,9 +75,9 @@ export class DataDirectoryError extends Error {
 
 /** The `code` of a system error or LevelDB error. */
 export function errorCode(error: unknown): unknown {
-  return error instanceof Error && "code" in error ? error.code : undefined;
+  return Error.isError(error) && "code" in error ? error.code : undefined;
 }
 
 export function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return Error.isError(error) ? error.message : String(error);
 }

@@ -103,8 +103,8 @@ export class TableUnreadable extends Error {
 
 /** Whether the files themselves are at fault, and not a failed system call. Also recognizes the copy that arrives from a thread. */
 export function isTableDamage(error: unknown): error is Error {
-  if (!(error instanceof Error) || error.name !== "TableUnreadable") return false;
-  return !(error.cause instanceof Error && "syscall" in error.cause);
+  if (!Error.isError(error) || error.name !== "TableUnreadable") return false;
+  return !(Error.isError(error.cause) && "syscall" in error.cause);
 }
 
 /** Consecutive blocks of a table. */

@@ -228,7 +228,7 @@ export interface DatabaseHost {
 
 /** Whether LevelDB reported damaged files, as opposed to a system error (permissions, space, a lock). */
 export function isCorruption(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : undefined;
+  const cause = Error.isError(error) ? error.cause : undefined;
   const isMissing = /No such file|does not match|missing files/.test(textOf(cause));
   return errorCode(cause) === "LEVEL_CORRUPTION" || isMissing;
 }

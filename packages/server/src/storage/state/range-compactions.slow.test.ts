@@ -4,7 +4,7 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ByteString, deferred, systemClock } from "@conclave/base";
+import { type ByteString, systemClock } from "@conclave/base";
 import { revisionKey, TABLE } from "@conclave/state-machine";
 import { expect, onTestFinished, test } from "vitest";
 import { type LevelDatabase, openLevel } from "./level-database.ts";
@@ -46,7 +46,7 @@ test("a compaction of a range ends although leases and revisions are written at 
 
 test("a snapshot neither waits for the compaction of a range, nor suspends writes for it", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-compaction-"));
-  const slowDisk = deferred<void>();
+  const slowDisk = Promise.withResolvers<void>();
   const openDatabase = async (path: string): Promise<LevelDatabase> => {
     const level = await openLevel(path);
     const compactRange = level.compactRange.bind(level);

@@ -1,4 +1,4 @@
-import { assert, type ByteString, deferred } from "@conclave/base";
+import { assert, type ByteString } from "@conclave/base";
 import type { SnapshotMark } from "@conclave/raft";
 import type { DurableStateStore } from "./state-store.ts";
 
@@ -11,7 +11,7 @@ export class StateInstall {
   readonly #store: DurableStateStore;
   readonly #onCommit: (store: DurableStateStore, mark: SnapshotMark) => Promise<void>;
   readonly #onAbort: () => Promise<void>;
-  readonly #ended = deferred<void>();
+  readonly #ended = Promise.withResolvers<void>();
   #phase: "receiving" | "accepted" | "committing" | "ended" = "receiving";
 
   constructor(

@@ -81,8 +81,11 @@ export class GroupState {
   }
 
   #addRegistration(name: string, key: string, registration: WorkerRegistration): void {
-    const byKey = this.registrations.get(name) ?? new Map<string, WorkerRegistration>();
-    this.registrations.set(name, byKey.set(key, registration));
+    const byKey = this.registrations.getOrInsertComputed(
+      name,
+      () => new Map<string, WorkerRegistration>(),
+    );
+    byKey.set(key, registration);
   }
 
   #removeRegistration(name: string, key: string): void {

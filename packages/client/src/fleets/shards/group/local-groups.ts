@@ -1,4 +1,3 @@
-import { deferred } from "@conclave/base";
 import { orAborted } from "../../../support/async/abort.ts";
 
 interface LocalWorker {
@@ -11,7 +10,7 @@ export class LocalGroups {
   readonly lists: Map<string, readonly string[]> = new Map();
   /** The workers that are registered, with the names of their groups. */
   readonly #joined = new Map<LocalWorker, string>();
-  #next = deferred<void>();
+  #next = Promise.withResolvers<void>();
   /** For each small group that this client plans, the session of the worker of each shard. */
   readonly #planned = new Map<string, readonly bigint[]>();
 
@@ -19,7 +18,7 @@ export class LocalGroups {
   join(group: string, worker: LocalWorker): Disposable {
     this.#joined.set(worker, group);
     this.#next.resolve();
-    this.#next = deferred();
+    this.#next = Promise.withResolvers();
     return { [Symbol.dispose]: () => void this.#joined.delete(worker) };
   }
 

@@ -1,4 +1,4 @@
-import { assert, deferred, type Timer, verify } from "@conclave/base";
+import { assert, type Timer, verify } from "@conclave/base";
 import { FilterType, type Event as WireEvent } from "@conclave/wire";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { textOf } from "../../../etcd/kv/keys.ts";
@@ -104,7 +104,7 @@ export class Claims {
     const { upkeep } = context;
     const { clock } = upkeep.runtime;
     const { term, record, session, reporter } = this.#worker;
-    const lost = deferred<void>();
+    const lost = Promise.withResolvers<void>();
     const timers: Timer[] = [];
     // A shutdown waits for the shards, which outlast a registration that is deleted.
     const section = context.lifecycle.openHolder({

@@ -1,4 +1,3 @@
-import { deferred } from "@conclave/base";
 import type { ClientContext } from "../../../etcd/context.ts";
 import { PatientReads } from "../../../etcd/kv/patient-reads.ts";
 import { Patience } from "../../../etcd/transport/patience.ts";
@@ -34,7 +33,7 @@ export async function runWorker(
   options: ResolvedRunOptions,
 ): Promise<void> {
   const { onError, signal: given } = options;
-  const overdue = deferred<never>();
+  const overdue = Promise.withResolvers<never>();
   const failed = new AbortController();
   using stop = new JointSignal(failed.signal, ...(given ? [given] : []));
   const warnings = new ErrorReporter(`the shards ${JSON.stringify(keys.name)}`, WARNING_CODE);

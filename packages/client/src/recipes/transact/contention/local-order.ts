@@ -1,4 +1,4 @@
-import { assert, type Deferred, deferred, type Timer } from "@conclave/base";
+import { assert, type Timer } from "@conclave/base";
 import type { Runtime } from "../../../support/runtime/runtime.ts";
 import { LOCAL_PLACES_MAX, TURN_MS_MAX } from "./limits.ts";
 
@@ -13,7 +13,7 @@ const OVERTAKEN_MAX = 3;
 export interface Place {
   readonly queues: readonly Queue[];
   /** Resolves when the state is not `waiting` any more. */
-  readonly ready: Deferred<void>;
+  readonly ready: PromiseWithResolvers<void>;
   /** The duration of the attempt that it has lost. */
   readonly attemptMs: number;
   state: "waiting" | "running" | "left";
@@ -86,7 +86,7 @@ export class LocalOrder {
     );
     const place: Place = {
       queues,
-      ready: deferred(),
+      ready: Promise.withResolvers(),
       attemptMs,
       state: "waiting",
       sinceMs: this.#runtime.clock.nowMs(),
