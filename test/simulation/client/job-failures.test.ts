@@ -56,6 +56,37 @@ describe("a queue", () => {
     }),
   );
 
+  test("isolates no jobs whose workers are killed in the first period of two deploys", () =>
+    simulate(ONE_MEMBER, async (sim) => {
+      const { start, attempts } = await threeJobs(sim, never);
+      for (const _ of [1, 2]) {
+        const leaving = await start();
+        void leaving.close({ grace: "1m" });
+        await sim.advance("30s");
+        sim.crash(leaving);
+      }
+      await start();
+      expect(await attempts()).toEqual([3, 3, 3]);
+    }));
+
+  test("makes a dead letter of a job that shuts down every process that runs it", () =>
+    simulate(ONE_MEMBER, async (sim) => {
+      const queue = sim.client().queue("tasks");
+      await queue.add("poison");
+      let starts = 0;
+      for (let processes = 0; processes < 12; processes += 1) {
+        const client = sim.client();
+        const poison = (): Promise<never> => {
+          starts += 1;
+          void sim.sleep(10).then(() => client.close().then(() => sim.crash(client)));
+          return never();
+        };
+        client.queue("tasks").work(poison, { ...QUIET, retries: 1, backoff: "10ms" });
+        await sim.advance("40s");
+      }
+      expect([starts, (await queue.counts()).dead]).toEqual([9, 1]);
+    }));
+
   test("isolates no jobs after outages and one crash, but does after a second crash", () =>
     simulate(ONE_MEMBER, async (sim) => {
       const { start, attempts } = await threeJobs(sim, stopping, { retries: 1 });
@@ -261,4 +292,19 @@ test("once rejects only the calls of a run whose result cannot be stored", () =>
     const rejected = { status: "rejected", reason: { code: "ABORTED" } };
     expect(await Promise.allSettled([call(), call()])).toMatchObject([rejected, rejected]);
     expect([await call(), runs]).toEqual([undefined, 1]);
+  }));
+
+test("outages of a whole fleet do not make a run fail as if it had crashed", () =>
+  simulate(ONE_MEMBER, async (sim) => {
+    const clients = [sim.client(), sim.client(), sim.client()];
+    let isOver = false;
+    const body = async ({ signal }: { readonly signal: AbortSignal }): Promise<string> => {
+      while (!isOver) await sim.sleep("1s").then(() => signal.throwIfAborted());
+      return "done";
+    };
+    const results = Promise.all(clients.map((client) => client.once("import", body)));
+    await sim.advance("5s");
+    for (let count = 0; count < 12; count += 1) await outage(sim, clients);
+    isOver = true;
+    expect(await results).toEqual(["done", "done", "done"]);
   }));

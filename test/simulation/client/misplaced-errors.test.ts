@@ -2,7 +2,7 @@
 // @module-tag needs/cpu
 
 /** Correct programs that come close to an error, which must not reach them. */
-import type { Client, Lock } from "@conclave/client";
+import { type Client, ConclaveError, type Lock } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test, vi } from "vitest";
 
@@ -82,6 +82,36 @@ describe("isLeader", () => {
       expect(election.isLeader).toBe(false);
       await Promise.all([transferred, next]);
       expect([election.isLeader, other.isLeader]).toEqual([false, true]);
+    });
+  });
+
+  test("is true again once a transfer in doubt is known to have failed", async () => {
+    await inSimulation(async (sim) => {
+      const client = sim.client({ session: { ttl: "1m" } });
+      const election = client.election("e");
+      const term = await election.campaign();
+      void sim
+        .client()
+        .election("e")
+        .campaign()
+        .catch(() => {});
+      await sim.sleep("1s");
+      const { transport } = client.context;
+      const call = transport.call.bind(transport);
+      // The write never arrives.
+      using _spy = vi.spyOn(transport, "call").mockImplementation(async (method, ...rest) => {
+        if (!method.path.endsWith("/Txn") || rest[1] === "read") return await call(method, ...rest);
+        sim.partition(client, "all");
+        await sim.sleep("1s");
+        throw new ConclaveError("TIMEOUT", "unknown", "no response");
+      });
+      const failed = term.transfer((await election.candidates())[1]!, { timeout: "1s" });
+      await expect(failed).rejects.toMatchObject({ outcome: "unknown" });
+      await sim.sleep("15s");
+      expect(election.isLeader).toBe(false);
+      sim.heal();
+      await sim.sleep("15s");
+      expect([election.isLeader, term.lost.aborted]).toEqual([true, false]);
     });
   });
 

@@ -17,11 +17,11 @@ async function hangEverywhere(): Promise<void> {
   await Promise.all([
     hang((body) => client.locks.request("lock", { delay: "2s", maxHold: "1h" }, body)),
     hang((body) => client.locks.request("retained", { retain: "1h" }, body)),
-    hang((body) => client.election("election", { priority: 1 }).lead(body)),
+    hang((body) => client.election("election", { priority: 1 }).lead(body, { grace: "1h" })),
     hang((body) => client.once("once", body)),
-    hang((body) => client.schedule("schedule", "* * * * * *", body)),
-    hang((body) => client.queue("queue").work(body)),
-    hang((body) => client.shards("shards", { count: 2 }).run(body, { settle: 0 })),
+    hang((body) => client.schedule("schedule", "* * * * * *", body, { timeout: "1h" })),
+    hang((body) => client.queue("queue").work(body, { timeout: "1h" })),
+    hang((body) => client.shards("shards", { count: 2 }).run(body, { settle: 0, grace: "1h" })),
   ]);
   await client.close({ grace: "100ms" });
   console.log("closed");

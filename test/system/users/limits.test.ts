@@ -16,7 +16,7 @@ import {
   type UserLimits,
 } from "@conclave/client";
 import { type ServerOptions, startServer } from "@conclave/server";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { dataPlace } from "../../support/data-place.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
@@ -214,6 +214,19 @@ test("a user that overwrites one key is stopped before its history fills the sto
   const { revision } = await shop.kv.put("k", VALUE);
   await root.kv.compact(revision);
   await eventually(() => bank.kv.put("k", VALUE), 30_000);
+});
+
+test("registrations beside a lock stay on the client's session if it may have only one lease", async () => {
+  using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const { bank } = await tenants({ leases: 1 });
+  const first = await bank.services.register("web", { addr: "a:1" }, { drain: 0 });
+  await bank.locks.request("job", () => first.update({ weight: 2 }));
+  await bank.services.register("web", { addr: "a:2" }, { drain: 0 });
+  const leaseId = await bank.session.open();
+  expect((await bank.kv.getAll("web/")).items).toMatchObject([{ leaseId }, { leaseId }]);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("gets no lease of its own"), {
+    code: "CONCLAVE_REGISTRATION",
+  });
 });
 
 test("the lease limit counts the leases granted through all members", async () => {

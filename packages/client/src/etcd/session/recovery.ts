@@ -29,6 +29,8 @@ export class Recovery {
   readonly #reasons = new Map<Reason, number>();
   /** When a session was last opened although responses were still slow. Monotonic ms. */
   #gaveUpAtMs = LONG_AGO;
+  /** When a session last expired because its renewals were not acknowledged. Monotonic ms. */
+  outageAtMs: number = LONG_AGO;
 
   constructor(transport: Transport, runtime: Runtime) {
     this.#transport = transport;

@@ -570,6 +570,8 @@ export class Session implements AsyncDisposable {
       phase.stopGuarding();
       const { recovery, runtime } = this.#parts;
       if (!phase.validity.isProvenAt(runtime.clock.nowMs())) recovery.onExpired();
+      const isOutage = reason === "expired" && knownCause === null && this.#options.renewWhile();
+      if (isOutage) recovery.outageAtMs = runtime.clock.nowMs();
     }
     const wasProtected = this.#protections.untilMs !== UNPROTECTED;
     const cause = knownCause ?? this.#causeOf(reason);

@@ -78,6 +78,11 @@ export class Sessions {
     return this.#shared;
   }
 
+  /** The time since an outage has last cost this client a session; infinite if none has. */
+  get sinceOutageMs(): number {
+    return this.#parts.runtime.clock.nowMs() - this.#parts.recovery.outageAtMs;
+  }
+
   /** Returns the shared session, replacing it first if it is lost. */
   usable(): Session {
     if (this.#shared.state === "lost") this.#shared = this.#make(this.#options);

@@ -116,6 +116,15 @@ test("the caller's signal ends a body that is being read, also after a garbage c
   await Promise.all([once(first, "close"), expect(result).rejects.toBe(reason)]);
 });
 
+test("a timeout signal that only the request refers to ends its body", async () => {
+  const { result, first } = await pendingFetch(
+    { signal: AbortSignal.timeout(2_000) },
+    () => void setImmediate(collectGarbage),
+  );
+  first.write("a part");
+  await expect(result).rejects.toMatchObject({ name: "TimeoutError" });
+});
+
 test("a finished request leaves no listener on the caller's signal", async () => {
   const { signal } = new AbortController();
   const { result, first } = await pendingFetch({ signal });

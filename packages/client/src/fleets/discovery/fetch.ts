@@ -10,6 +10,9 @@ import { checkedKey, type PickOptions } from "./options.ts";
 import { throwIfRefused, Upload } from "./request-errors.ts";
 import { isStream, type Sent, sendOnce } from "./send-once.ts";
 
+/** Keeps the signals of a body while it can be read. Node holds those of `timeout` and `any` only weakly. */
+const bodySignals = new WeakMap<object, readonly AbortSignal[]>();
+
 /** The options of the global `fetch`, an affinity key and a timeout. */
 export interface FetchOptions extends RequestInit, PickOptions {
   /**
@@ -119,6 +122,10 @@ class Attempts implements Disposable {
     const init = { ...this.#init, signal };
     const url = urlOf(endpoint, this.#path);
     const result = sendOnce(url, init, this.isSafe).finally(this.#balancer.begin(endpoint));
+    void result.then((sent) => {
+      if (own && "response" in sent && sent.response.body)
+        bodySignals.set(sent.response.body, [own, signal]);
+    });
     this.#pending.push({ endpoint, cancel, result });
     this.#started.resolve(null);
     return true;

@@ -6,12 +6,14 @@ import { KeyValue } from "../../etcd/kv/key-value.ts";
 import { NO_NAMESPACE } from "../../etcd/kv/keys.ts";
 import { type DeleteResult, op } from "../../etcd/kv/op.ts";
 import { Txn } from "../../etcd/kv/txn.ts";
+import { isFull } from "../../etcd/session/full-store.ts";
 import type { Session } from "../../etcd/session/session.ts";
 import type { Sessions } from "../../etcd/session/sessions.ts";
 import { Patience } from "../../etcd/transport/patience.ts";
 import type { Subscription } from "../../etcd/watch/subscription.ts";
 import { onFirst } from "../../etcd/watch/until-event.ts";
 import type { ConclaveError } from "../../support/errors/errors.ts";
+import { hasCode } from "../../support/errors/errors.ts";
 import { isKind, isUncertain } from "../../support/runtime/retry.ts";
 import { type Holder, holderOf } from "./endpoint.ts";
 import type { ResolvedRegisterOptions } from "./options.ts";
@@ -249,6 +251,27 @@ export class SessionSource {
   usable(): Session {
     this.#last = this.#choose();
     return this.#last;
+  }
+
+  /**
+   * Like {@link usable}, but opens it. If the second session is refused a lease, as at a limit, the
+   * shared one serves: that a hung process stays listed is the lesser harm.
+   * @throws ConclaveError
+   */
+  async opened(signal: AbortSignal, onRefused: (error: unknown) => void): Promise<Session> {
+    const session = this.usable();
+    try {
+      await session.open({ signal });
+      return session;
+    } catch (error) {
+      const isRefused = hasCode(error, "FAILED_PRECONDITION") || isFull(error);
+      const isSecond =
+        session !== this.#sessions.shared && session === this.#sessions.forRegistrations();
+      if (!isRefused || !isSecond) throw error;
+      onRefused(error);
+      this.#last = this.#sessions.usable();
+      return this.#last;
+    }
   }
 
   #choose(): Session {

@@ -5,7 +5,7 @@ import { onFirst, untilEvent } from "../../etcd/watch/until-event.ts";
 import { type ErrorReporter, supervise } from "../../lifecycle/supervisor.ts";
 import { PendingReleases } from "../../ownership/mutex/cleanup.ts";
 import { JointSignal } from "../../support/async/abort.ts";
-import { ConclaveError, hasCode } from "../../support/errors/errors.ts";
+import { ConclaveError, hasCode, messageOf } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { BACKGROUND_DELAY, Backoff } from "../../support/runtime/retry.ts";
 import { encodeEndpoint, type Holder } from "./endpoint.ts";
@@ -130,7 +130,10 @@ export class RegistrationWriter {
     const { key, sessions, machine, dispatch } = this.#parts;
     const name = JSON.stringify(key.key);
     await this.#checkNames();
-    const session = sessions.usable();
+    const session = await sessions.opened(this.leaving, (error) => {
+      const message = `${name} gets no lease of its own, so it stays listed while this process hangs in a lock or a job: ${messageOf(error)}`;
+      warn("CONCLAVE_REGISTRATION", message, { owner: this });
+    });
     const written = await this.#put(session);
     const { revision, isOurs } = written;
     if (isOurs || isSibling(machine(), written.holder))

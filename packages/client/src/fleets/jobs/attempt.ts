@@ -33,6 +33,16 @@ export const CRASHES_MAX = 5;
 /** The maximum length of a stored error message. Characters. */
 const ERROR_TEXT_MAX = 2_000;
 
+/**
+ * The crashes of a run, for a process that has its lock. A record that still says `running` was left
+ * by one more, unless an outage has cost this client a session since that attempt started.
+ */
+export function crashesOf(context: ClientContext, record: RunRecord): number {
+  if (record.state !== "running") return record.crashes;
+  const ageMs = context.singleton(AgreedClock).nowMs() - Date.parse(record.startedAt ?? "");
+  return record.crashes + (context.sessions.sinceOutageMs < ageMs ? 0 : 1);
+}
+
 export interface JobRetries {
   readonly retries: number;
   readonly backoffMs: number;
@@ -144,7 +154,7 @@ export async function runAttempt<Result>(
     state: "running",
     attempt: previous.attempt + 1,
     failures: previous.state === "failed" ? 0 : previous.failures,
-    crashes: previous.crashes + (previous.state === "running" ? 1 : 0),
+    crashes: crashesOf(context, previous),
     ...(previous.isManual && { isManual: true }),
     ...originOf(context.runtime),
     fence: lock.fence.revision,
@@ -163,7 +173,7 @@ export async function runAttempt<Result>(
     return { kind: "interrupted", error };
   };
 
-  const { clock } = context.runtime;
+  const { clock } = context.upkeep.runtime;
   const { timeoutMs = Number.POSITIVE_INFINITY } = attempt;
   const late = () =>
     `${JSON.stringify(name)} ran for longer than its timeout of ${Math.round(timeoutMs)} ms`;

@@ -8,7 +8,7 @@ import { ErrorReporter, type NextStep, supervise } from "../../lifecycle/supervi
 import type { Lock } from "../../recipes/locks/options.ts";
 import { JointSignal } from "../../support/async/abort.ts";
 import { warn } from "../../support/errors/warn.ts";
-import { CRASHES_MAX, retryDelayMaxMs, runAttempt, waitBeforeRetry } from "./attempt.ts";
+import { CRASHES_MAX, crashesOf, retryDelayMaxMs, runAttempt, waitBeforeRetry } from "./attempt.ts";
 import { isFinal, momentIn, type RunRecord } from "./format.ts";
 import type { ScheduledRun } from "./job-run.ts";
 import { Lanes } from "./lanes.ts";
@@ -141,10 +141,10 @@ export class Runner<Result> {
     return await this.#attempt(lock, run, moment);
   }
 
-  /** This process has the lock, so a record that says `running` was left by a crash. */
-  #isGivenUp({ state, crashes }: RunRecord): boolean {
-    if (state !== "running") return false;
-    return !this.schedule.isRestartable || crashes + 1 >= CRASHES_MAX;
+  /** This process has the lock, so a record that says `running` was left by a crash or an outage. */
+  #isGivenUp(record: RunRecord): boolean {
+    if (record.state !== "running") return false;
+    return !this.schedule.isRestartable || crashesOf(this.#context, record) >= CRASHES_MAX;
   }
 
   /** @returns false if the record has changed since it was read */

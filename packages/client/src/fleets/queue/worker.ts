@@ -6,7 +6,7 @@ import { type RunningJob, RunningJobs } from "../../lifecycle/running-jobs.ts";
 import type { Section } from "../../lifecycle/section.ts";
 import { ErrorReporter, type NextStep, supervise } from "../../lifecycle/supervisor.ts";
 import { failIfRefused, runAsSection } from "../../lifecycle/work-context.ts";
-import { JointSignal } from "../../support/async/abort.ts";
+import { JointSignal, onAbort } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { runObserved } from "../../support/observe/diagnostics.ts";
@@ -51,6 +51,12 @@ const ORPHAN_ERRORS = {
   shutdown: "its worker was shut down before it had ended",
   outage: "its worker lost its session in an outage",
 } as const;
+
+/**
+ * A job can cause the shutdown that cuts it, as through an uncaught exception. So after this many
+ * attempts that did not count, being cut counts as a crash. Count.
+ */
+const SHUTDOWNS_MAX = 5;
 
 /** Returns a job to the front of the queue, after an attempt that ended through no fault of its own. */
 function interrupted(error: string): AttemptResult {
@@ -102,7 +108,7 @@ export class WorkerLoop<T> {
       isEndless: false,
       callbacks: () => this.#attempts.all,
       describe: () => `a worker of the queue "${this.#queue.keys.name}"`,
-      askToStop: (reason) => this.#askToStop(reason),
+      askToStop: (reason) => this.#shutdown.abort(reason),
     });
     this.#ended = this.#run();
   }
@@ -112,15 +118,10 @@ export class WorkerLoop<T> {
     return this.#attempts.untilClosed(this.#ended);
   }
 
-  #askToStop(reason: unknown): void {
-    if (this.#shutdown.signal.aborted) return;
-    for (const claim of new Set(this.#jobs.values())) void rewriteClaim(this.#queue.context, claim);
-    this.#shutdown.abort(reason);
-  }
-
   async #run(): Promise<void> {
     const { lifecycle, closed } = this.#queue.context;
     using stop = new JointSignal(this.#closing.signal, lifecycle.stages.signalOf("grace"), closed);
+    const stopListening = onAbort(lifecycle.stages.signalOf("grace"), () => this.#rewriteClaims());
     const sweeper = new Sweeper(this.#queue, (header, cause) =>
       this.#resultOfOrphan(header, cause),
     );
@@ -129,7 +130,12 @@ export class WorkerLoop<T> {
       this.#supervise(stop.signal, () => sweeper.run(stop.signal)),
     ]);
     await Promise.all(this.#jobs.keys());
+    stopListening();
     this.#section.end();
+  }
+
+  #rewriteClaims(): void {
+    for (const claim of new Set(this.#jobs.values())) void rewriteClaim(this.#queue.context, claim);
   }
 
   #supervise(signal: AbortSignal, step: () => Promise<NextStep>): Promise<void> {
@@ -211,7 +217,7 @@ export class WorkerLoop<T> {
   async #attempt(claimed: ClaimedJob, owner: JobOwner, attempt: RunningJob): Promise<Attempted> {
     const { uid, header, payload } = claimed.job;
     if (header.removed === true) return { result: { kind: "done" }, ...NOTHING_WRITTEN };
-    const { clock } = this.#queue.context.runtime;
+    const { clock } = this.#queue.context.upkeep.runtime;
     const { timeoutMs } = this.#options;
     using _protection = owner.registration.protect(timeoutMs);
     const late = () => `job ${header.id ?? uid}: its handler took longer than ${timeoutMs} ms`;
@@ -288,7 +294,9 @@ export class WorkerLoop<T> {
     return thrown.stack ?? thrown.message;
   }
 
-  #resultOfOrphan(header: Header, cause: keyof typeof ORPHAN_ERRORS): AttemptResult {
+  #resultOfOrphan(header: Header, found: keyof typeof ORPHAN_ERRORS): AttemptResult {
+    const mayBeCause = found === "shutdown" && (header.spared ?? 0) >= SHUTDOWNS_MAX;
+    const cause = mayBeCause ? "crash" : found;
     const error = ORPHAN_ERRORS[cause];
     // The handler may have done its work, and `retries: 0` forbids a second start.
     if (this.#options.retries === 0) return { kind: "dead", error };

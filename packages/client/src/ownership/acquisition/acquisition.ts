@@ -122,6 +122,11 @@ export class Acquisition implements Disposable {
     return this.#wait.sections;
   }
 
+  /** The time until its timeout; infinite without one. */
+  get remainingMs(): number {
+    return (this.#own?.deadlineMs ?? Infinity) - this.context.runtime.clock.nowMs();
+  }
+
   get #shutdownSignal(): AbortSignal {
     return this.#wait.stages.signalOf(this.#wait.endsAt);
   }

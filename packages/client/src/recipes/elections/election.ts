@@ -59,8 +59,8 @@ export class Election {
   /**
    * Whether this client leads now, by the local clock and without a request. It can change at any
    * moment, so use it for a status page or a metric, and do a leader's work in {@link lead}.
-   * It is false once the client begins to resign or to transfer its term, and true again only if
-   * the transfer is refused.
+   * It is false once the client begins to resign or to transfer its term, and true again once a
+   * failed transfer is known to have left the term.
    * @example
    * ```ts
    * const election = client.election("status");

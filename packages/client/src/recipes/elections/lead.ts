@@ -138,7 +138,7 @@ export async function lead(
     let thrown: unknown;
     try {
       if (term.ending.aborted) return "again";
-      const { clock } = context.runtime;
+      const { clock } = context.upkeep.runtime;
       const hasSuccessor = (limit: AbortSignal) => hasOtherLeader(context, name, term.key, limit);
       const protection = { held: term, kind: "election", name, hasSuccessor } as const;
       const call = () =>

@@ -15,7 +15,7 @@ import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
-import { isUncertain } from "../../support/runtime/retry.ts";
+import { isUncertain, retry } from "../../support/runtime/retry.ts";
 import { type ElectionValue, electionBytes, type Leader } from "./leader.ts";
 import { readEntries } from "./observe.ts";
 import { OwnTerms } from "./own-terms.ts";
@@ -144,7 +144,7 @@ function refusal(name: string, why: string): ConclaveError {
 export class Term extends Hold {
   /** How the callback of `lead` has ended; null until then, and without one. @internal */
   callbackResult: TermResult | null = null;
-  /** Its transfers that are in progress, or may have taken effect. Count. */
+  /** Its transfers that are in progress, or whose outcome is not known yet. Count. */
   #transfers = 0;
   readonly #leaseId: bigint;
   #value: Uint8Array;
@@ -235,8 +235,18 @@ export class Term extends Hold {
     try {
       await this.giveUpBy(() => transferLead(this.context, this, key, options, onEffect));
     } catch (error) {
-      if (!mayHaveEffect) this.#transfers -= 1;
+      if (mayHaveEffect)
+        this.#settleTransfer().catch(() => {}); // The term ends in that case.
+      else this.#transfers -= 1;
       throw mayHaveEffect ? inDoubt(error) : error;
     }
+  }
+
+  /** Finds out whether the term has survived a failed transfer. */
+  async #settleTransfer(): Promise<void> {
+    const { kv, upkeep } = this.context;
+    const signal = this.ended;
+    const own = await retry(upkeep.runtime, { signal }, () => kv.get(this.key, { signal }));
+    if (own?.leaseId === this.#leaseId) this.#transfers -= 1;
   }
 }

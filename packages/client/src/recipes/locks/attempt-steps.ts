@@ -1,6 +1,7 @@
 import { assert } from "@conclave/base";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Session } from "../../etcd/session/session.ts";
+import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import type { Acquisition } from "../../ownership/acquisition/acquisition.ts";
 import { createIfFree } from "../../ownership/acquisition/try-lock.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
@@ -20,6 +21,9 @@ import type { Lock, ResolvedLockOptions } from "./options.ts";
 import { type RetainedLock, RetainedLocks } from "./retain.ts";
 import { stealSome } from "./steal.ts";
 import { enclosingHolds } from "./task-holds.ts";
+
+/** The fraction of its timeout for which a request waits for the registrations to move. */
+const MOVE_TIMEOUT_PART = 1 / 10;
 
 /**
  * The steps of one attempt, in the order in which `attempt.ts` takes them, and the resources that
@@ -103,10 +107,16 @@ export class AttemptSteps {
     const releases = this.#context.singleton(RetainedLocks).giveUp(this.#options.names);
     const { sessions } = this.#context;
     const moving = this.#options.isInternal ? null : sessions.beforeProtecting(session);
-    const earlier = moving === null ? releases : [...releases, moving];
+    const earlier = moving === null ? releases : [...releases, this.#briefly(moving)];
     const leaseId = earlier.length === 0 && this.#options.delayMs === 0 ? session.leaseId : null;
     if (leaseId === null) return this.#prepareEntryLater(session, earlier);
     return this.#newEntry(session, leaseId);
+  }
+
+  /** A request must not time out for the sake of the registrations. */
+  #briefly(moving: Promise<void>): Promise<unknown> {
+    const limitMs = this.#acquisition.remainingMs * MOVE_TIMEOUT_PART;
+    return waitAtMost(this.#context.runtime.clock, limitMs, moving);
   }
 
   async #prepareEntryLater(session: Session, earlier: readonly Promise<unknown>[]): Promise<Entry> {

@@ -100,7 +100,11 @@ async function work(
       throw error;
     }
   };
-  await using runner = new ShardRunner(context.runtime, { ...options, body: untilStopped, report });
+  await using runner = new ShardRunner(context.upkeep.runtime, {
+    ...options,
+    body: untilStopped,
+    report,
+  });
   using readiness = new Readiness(context, runner, options.settleMs);
   const worker: Worker = { keys, name, runner, readiness, reporter: { report } };
   let hasStarted = false;
