@@ -8,11 +8,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { root } from "./commands.mjs";
+import { readJson, root } from "./commands.mjs";
 import { notesOf } from "./release-texts.mjs";
 
 const VERSION = "1.2.3";
 const COMMIT = "c0ffee";
+const { engines } = readJson(join(root, "package.json"));
 
 /** The shell commands with which stand-ins answer questions about what is published. */
 interface Views {
@@ -38,7 +39,10 @@ function runSteps({ publishCode = 0, pushCode = 0, ...views }: Views, version: s
   const folder = mkdtempSync(join(tmpdir(), "conclave-release-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   cpSync(join(root, "scripts"), join(folder, "scripts"), { recursive: true });
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "conclave", version }));
+  writeFileSync(
+    join(folder, "package.json"),
+    JSON.stringify({ name: "conclave", version, engines }),
+  );
   mkdirSync(join(folder, ".cache/release"), { recursive: true });
   writeFileSync(join(folder, `.cache/release/conclave-${version}.tgz`), "");
   const programs = {
