@@ -17,6 +17,7 @@ export { Fifo } from "./fifo.ts";
 export { codeName, Status, type StatusCode } from "./grpc-status.ts";
 export { Heap } from "./heap.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
+export { isError } from "./is-error.ts";
 export { lenientClock } from "./lenient-clock.ts";
 export { memoizeLast } from "./memoize-last.ts";
 export { editDistance, nearestOf } from "./nearest.ts";

@@ -1,3 +1,4 @@
+import { isError } from "@conclave/base";
 import { checkSurplus } from "@conclave/client/simulation";
 import { replayOf, type SimulateOptions, Simulation } from "./simulation.ts";
 
@@ -51,7 +52,7 @@ export async function simulate<Result>(
   try {
     return await sim.run(() => body(sim));
   } catch (cause) {
-    const message = Error.isError(cause) ? cause.message : String(cause);
+    const message = isError(cause) ? cause.message : String(cause);
     const replay = replayOf(sim.seed);
     const withSeed = message.includes(replay) ? message : `${message}\n${replay}`;
     const hint = message.includes(sim.realIoHint) ? "" : sim.realIoHint;

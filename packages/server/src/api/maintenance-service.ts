@@ -1,4 +1,4 @@
-import { crc32c, Status } from "@conclave/base";
+import { crc32c, isError, Status } from "@conclave/base";
 import type { UnaryCall } from "@conclave/rpc";
 import { CommandKind, countAt, errorOfRefusal } from "@conclave/state-machine";
 import {
@@ -85,7 +85,7 @@ async function answerLater(
     const answer = await encode();
     if (answer !== null) call.reply(answer);
   } catch (error) {
-    call.fail(Status.INTERNAL, Error.isError(error) ? error.message : String(error));
+    call.fail(Status.INTERNAL, isError(error) ? error.message : String(error));
   }
 }
 

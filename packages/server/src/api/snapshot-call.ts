@@ -1,4 +1,4 @@
-import { Status, type Timer } from "@conclave/base";
+import { isError, Status, type Timer } from "@conclave/base";
 import type { ServerStream, ServerStreamHandler } from "@conclave/rpc";
 import { Maintenance, SnapshotRequest, SnapshotResponse } from "@conclave/wire";
 import { noLeader } from "@conclave/wire/etcd-errors";
@@ -108,7 +108,7 @@ class SnapshotCall implements ServerStreamHandler {
       }
       this.#stream.end(Status.OK);
     } catch (error) {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = isError(error) ? error.message : String(error);
       // Clients retry after UNAVAILABLE.
       const code = isUnsavable(error) ? Status.FAILED_PRECONDITION : Status.UNAVAILABLE;
       this.#stream.end(code, `the snapshot is incomplete: ${reason}`);

@@ -1,4 +1,4 @@
-import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
+import { type ByteString, byteStringOf, bytesOf, isError } from "@conclave/base";
 import {
   batchVersionOf,
   CommandKind,
@@ -25,7 +25,7 @@ const SHOWN_BYTES = 64;
 
 /** Whether a backup has failed for a record that its format cannot hold. The error may come from another thread. */
 export function isUnsavable(error: unknown): boolean {
-  return Error.isError(error) && error.name === UNSAVABLE;
+  return isError(error) && error.name === UNSAVABLE;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { rm, stat } from "node:fs/promises";
 import { resolve } from "node:path";
-import type { Clock, Timer } from "@conclave/base";
+import { type Clock, isError, type Timer } from "@conclave/base";
 import type { BackupSchedule } from "../config/options.ts";
 import { ConfigError } from "../config/values.ts";
 import type { CatchUp } from "../member/readiness/catch-up.ts";
@@ -318,7 +318,7 @@ export class ScheduledBackups {
     if (end !== null) return end;
     return checkOnThread(path, options).catch((error: unknown) => {
       options.signal.throwIfAborted();
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = isError(error) ? error.message : String(error);
       this.#o.logger.warn("the last backup is damaged; making a full backup", { path, reason });
       return null;
     });

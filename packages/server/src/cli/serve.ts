@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { systemClock } from "@conclave/base";
+import { isError, systemClock } from "@conclave/base";
 import { version } from "../../package.json";
 import type { ReadSettings } from "../config/command-line.ts";
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
@@ -120,7 +120,7 @@ async function run(
   const unused = unusedSettingsOf(options, config, labels);
   for (const warning of [...warnings, ...unused]) log.unfiltered.warn(warning);
   host.onUncaughtError((error) => {
-    const cause = Error.isError(error) ? error : new Error(String(error));
+    const cause = isError(error) ? error : new Error(String(error));
     logger.fatal("unexpected error; stopping at once", { error: cause });
     host.exit(exitCodes.failed);
   });
@@ -141,8 +141,8 @@ async function run(
   });
   const end = await Promise.race([stopSignal, server.failed]);
   // After a failure nothing is flushed or transferred: writes that cannot be stored must not be acknowledged.
-  const isRemoved = Error.isError(end) && end.name === "MemberRemoved";
-  if (Error.isError(end) && !isRemoved) return exitCodes.failed;
+  const isRemoved = isError(end) && end.name === "MemberRemoved";
+  if (isError(end) && !isRemoved) return exitCodes.failed;
   logger.info("stopping", { reason: isRemoved ? "removed from the cluster" : end });
   await server.close();
   logger.info("stopped");

@@ -1,6 +1,7 @@
 import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isError } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
 import type { JoinServices } from "../bootstrap/join-cluster.ts";
 import type { ServerOptions, StorageLocation } from "../config/options.ts";
@@ -143,7 +144,7 @@ export class RejoiningServer implements RunningServer {
         return;
       } catch (error) {
         if (signal.aborted) return;
-        const problem = Error.isError(error) ? error.message : String(error);
+        const problem = isError(error) ? error.message : String(error);
         this.#logger.warn("this member cannot rejoin its cluster yet; trying again", { problem });
         await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
       }

@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import { access } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { systemClock } from "@conclave/base";
+import { isError, systemClock } from "@conclave/base";
 import { checkOwnPlace } from "../config/initial-cluster.ts";
 import type { ServerConfig, ServerOptions } from "../config/options.ts";
 import type { EndpointUrl } from "../config/values.ts";
@@ -83,6 +83,6 @@ async function listenOnce(url: EndpointUrl): Promise<void> {
 function problemOf(attempt: Promise<unknown>): Promise<Error | null> {
   return attempt.then(
     () => null,
-    (error: unknown) => (Error.isError(error) ? error : new Error(String(error))),
+    (error: unknown) => (isError(error) ? error : new Error(String(error))),
   );
 }

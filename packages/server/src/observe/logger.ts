@@ -1,3 +1,5 @@
+import { isError } from "@conclave/base";
+
 /** The log levels, named as in etcd's `--log-level`, from least to most severe. */
 export const logLevels = ["debug", "info", "warn", "error", "panic", "fatal"] as const;
 /** The severity of a log entry. */
@@ -129,7 +131,7 @@ function jsonLine(level: LogLevel, time: string, message: string, fields: LogFie
 function jsonValue(value: LogFieldValue): unknown {
   if (typeof value === "bigint") return value.toString(16);
   if (typeof value === "string") return cut(value);
-  if (Error.isError(value)) return cut(errorText(value));
+  if (isError(value)) return cut(errorText(value));
   if (Array.isArray(value)) return value.map(cut);
   return value;
 }
@@ -146,7 +148,7 @@ function textLine(level: LogLevel, time: string, message: string, fields: LogFie
 
 function textValue(value: LogFieldValue): string {
   if (typeof value === "bigint") return value.toString(16);
-  if (Error.isError(value)) return quoteIfNeeded(errorText(value));
+  if (isError(value)) return quoteIfNeeded(errorText(value));
   if (Array.isArray(value)) return value.map(quoteIfNeeded).join(",");
   return quoteIfNeeded(String(value));
 }
@@ -159,7 +161,7 @@ function quoteIfNeeded(text: string): string {
 function errorText(error: Error): string {
   const isBug = error.name === "InvariantViolation" || error.name === "TypeError";
   const own = isBug && error.stack !== undefined ? error.stack : `${error.name}: ${error.message}`;
-  return Error.isError(error.cause) ? `${own} (caused by ${errorText(error.cause)})` : own;
+  return isError(error.cause) ? `${own} (caused by ${errorText(error.cause)})` : own;
 }
 
 function cut(text: string): string {

@@ -1,4 +1,4 @@
-import { type ByteString, Status } from "@conclave/base";
+import { type ByteString, isError, Status } from "@conclave/base";
 import {
   decodeMessage,
   encodeMessage,
@@ -76,7 +76,7 @@ export class SnapshotReceiver {
       const awaited = this.#awaited;
       this.#awaited = null;
       if (awaited !== null) awaited.onState(state);
-      else if (!Error.isError(state)) state.abort().catch(() => {});
+      else if (!isError(state)) state.abort().catch(() => {});
     };
     return new IncomingSnapshot(stream, from, this.#o, {
       isRepair: true,
@@ -199,7 +199,7 @@ class IncomingSnapshot implements ServerStreamHandler {
   #fail(error: unknown): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = isError(error) ? error.message : String(error);
     this.#o.logger.warn("failed to receive a snapshot", { peer: formatId(this.#from), reason });
     this.#stream.end(Status.INTERNAL, reason);
     const install = this.#install;
@@ -249,7 +249,7 @@ export class SnapshotSender {
       report(isStored);
     };
     this.#transfer(to, PeerPath.snapshot, request.term).then(done, (error: unknown) => {
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = isError(error) ? error.message : String(error);
       this.#o.logger.warn("failed to send a snapshot", { peer: formatId(to), reason });
       done(false);
     });
@@ -268,7 +268,7 @@ export class SnapshotSender {
     };
     this.#transfer(to, PeerPath.state, this.#o.raft.term).then(done, (error: unknown) => {
       done(false);
-      const reason = Error.isError(error) ? error.message : String(error);
+      const reason = isError(error) ? error.message : String(error);
       this.#o.logger.warn("failed to send the state to a member that is being repaired", {
         peer: formatId(to),
         reason,

@@ -1,4 +1,5 @@
 import { constants } from "node:os";
+import { isError } from "@conclave/base";
 import { flagForSetting } from "../config/command-line.ts";
 import { ConfigError } from "../config/values.ts";
 import { UsageError } from "../errors/usage-error.ts";
@@ -52,7 +53,7 @@ export function refusalOf(
     return { exitCode: exitCodes.refused, message };
   }
   if (error instanceof UsageError) return { exitCode: exitCodes.refused, message: error.message };
-  if (!Error.isError(error)) return { exitCode: exitCodes.failed, message: String(error) };
+  if (!isError(error)) return { exitCode: exitCodes.failed, message: String(error) };
   if (dataDirectoryRefusals.has(error.name)) {
     return { exitCode: exitCodes.refused, message: oneLine(error.message) };
   }
@@ -83,7 +84,7 @@ export function refusalsOf(
 
 /** The message followed by those of its causes, such as the system's error for a disk. */
 function withCauses({ message, cause }: Error): string {
-  return Error.isError(cause) ? `${message}: ${withCauses(cause)}` : message;
+  return isError(cause) ? `${message}: ${withCauses(cause)}` : message;
 }
 
 function oneLine(text: string): string {

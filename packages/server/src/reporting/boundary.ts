@@ -1,4 +1,4 @@
-import type { Clock } from "@conclave/base";
+import { type Clock, isError } from "@conclave/base";
 import type { Logger } from "../observe/logger.ts";
 import type { MetricsRegistry } from "../observe/metrics.ts";
 
@@ -58,7 +58,7 @@ export class Boundary {
     const nowMs = this.clock.nowMs();
     if (nowMs - (this.#loggedMs.get(reporter) ?? -Infinity) < LOG_INTERVAL_MS) return;
     this.#loggedMs.set(reporter, nowMs);
-    const error = Error.isError(thrown) ? (thrown.stack ?? thrown.message) : typeof thrown;
+    const error = isError(thrown) ? (thrown.stack ?? thrown.message) : typeof thrown;
     this.#logger.error(FAILURE_MESSAGE, { reporter, failures, error });
   }
 

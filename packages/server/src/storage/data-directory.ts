@@ -1,4 +1,5 @@
 import { dirname, resolve } from "node:path";
+import { isError } from "@conclave/base";
 import type { Disk } from "./disk/disk.ts";
 import { DataDirectoryError, errorCode, textOf } from "./disk/errors.ts";
 import { VoteFile } from "./log/vote-file.ts";
@@ -217,7 +218,7 @@ export async function takeLock(
     });
   } catch (error) {
     // LevelDB wraps the underlying error in `cause`; the disk throws it directly.
-    const cause = Error.isError(error) && error.cause !== undefined ? error.cause : error;
+    const cause = isError(error) && error.cause !== undefined ? error.cause : error;
     if (errorCode(cause) === "LEVEL_LOCKED") {
       throw new DataDirectoryError("LOCKED", `${path} is in use by another process`, { cause });
     }

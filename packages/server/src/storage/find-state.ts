@@ -1,4 +1,5 @@
 import { dirname } from "node:path";
+import { isError } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
 import { idAt, TABLE } from "@conclave/state-machine";
 import type { DataDirectory } from "./data-directory.ts";
@@ -124,7 +125,7 @@ export async function openState(path: string, options: StorageOptions): Promise<
     await disk.syncDirectory(dirname(path));
     return store;
   } catch (error) {
-    const cause = Error.isError(error) ? error.cause : undefined;
+    const cause = isError(error) ? error.cause : undefined;
     if (errorCode(error) !== "LEVEL_DATABASE_NOT_OPEN") throw error;
     const message = `${path} cannot be opened: ${textOf(cause)}`;
     throw new DataDirectoryError(isCorruption(error) ? "DAMAGED" : "UNWRITABLE", message, {

@@ -1,4 +1,4 @@
-import { nextBelow, type Prng } from "@conclave/base";
+import { isError, nextBelow, type Prng } from "@conclave/base";
 import {
   type Disk,
   type DiskFile,
@@ -232,7 +232,7 @@ export class DiskTroubles {
   /** Whether an error was injected here, or was caused by one that was. */
   isCauseOf(error: unknown): boolean {
     if (this.#injected.has(error)) return true;
-    return Error.isError(error) && error.cause !== undefined && this.isCauseOf(error.cause);
+    return isError(error) && error.cause !== undefined && this.isCauseOf(error.cause);
   }
 
   /** Returns a disk on `image` that has these faults. */

@@ -1,6 +1,7 @@
 import {
   assert,
   InvariantViolation,
+  isError,
   nextBelow,
   nextChance,
   nextUint64,
@@ -312,11 +313,11 @@ export class SimulatedMember {
   /** Handles a member's fatal error. If an injected fault caused it, the process ends; otherwise the run fails. */
   #onFatal(clock: IncarnationClock, error: unknown): void {
     if (!clock.isAlive) return;
-    const reason = Error.isError(error) ? error.message : String(error);
+    const reason = isError(error) ? error.message : String(error);
     this.#cluster.note(`${this.name} fails: ${reason}`);
     if (error instanceof MemberRemoved) this.#onRemoved(clock);
     else if (error instanceof JoinTimeout) this.kill();
-    else if (Error.isError(error) && this.#isRefusal(error)) {
+    else if (isError(error) && this.#isRefusal(error)) {
       this.refusal = error;
       this.kill();
     } else if (this.disk.troubles.isCauseOf(error)) this.kill();

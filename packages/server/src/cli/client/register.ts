@@ -1,6 +1,8 @@
 /** `conclave register`: keeps an instance registered while a command runs, or until a signal arrives. */
+
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isError } from "@conclave/base";
 import { type Client, ConclaveError, type Registration } from "@conclave/client";
 import { checkRegistration, isCertificateFailure } from "@conclave/client/internal";
 import { exitCodes } from "../../process/exit.ts";
@@ -246,5 +248,4 @@ function endWithNpm({ environment }: ProcessHost, instance: RegisteredInstance):
   }, PARENT_CHECK_MS).unref();
 }
 
-const messageOf = (error: unknown): string =>
-  Error.isError(error) ? error.message : String(error);
+const messageOf = (error: unknown): string => (isError(error) ? error.message : String(error));

@@ -1,5 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+import { isError } from "@conclave/base";
 import { readSnapshotBytes, verifiedSnapshotBytes } from "@conclave/client/internal";
 import type { BackupEndInit } from "@conclave/wire";
 import { backupEndMessage } from "../../backup/backup-end.ts";
@@ -96,6 +97,6 @@ function endOfFile(path: string): BackupEnd {
   try {
     return checkFile(path);
   } catch (error) {
-    throw new UsageError(`${path}: ${Error.isError(error) ? error.message : error}`);
+    throw new UsageError(`${path}: ${isError(error) ? error.message : error}`);
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock } from "@conclave/base";
+import { type Clock, isError } from "@conclave/base";
 import type { LogIndex, MemberId, SnapshotMark } from "@conclave/raft";
 import type { AwaitedState } from "../../peer/snapshot-transfer.ts";
 import type { StateInstall } from "../../storage/state/state-install.ts";
@@ -68,7 +68,7 @@ export class StateRepair {
       },
       (error: unknown) => {
         done();
-        this.#o.onFailed(Error.isError(error) ? error.message : String(error));
+        this.#o.onFailed(isError(error) ? error.message : String(error));
       },
     );
   }
@@ -101,7 +101,7 @@ export class StateRepair {
         },
         onState: (state) => {
           timer.cancel();
-          if (Error.isError(state)) reject(state);
+          if (isError(state)) reject(state);
           else resolve(state);
         },
       });

@@ -1,3 +1,4 @@
+import { isError } from "@conclave/base";
 import {
   hashOfStoredRecord,
   hashOfView,
@@ -30,12 +31,12 @@ export class FilesDiffer extends Error {
  */
 export function differenceIn(error: unknown): Error | null {
   if (isTableDamage(error)) return new FilesDiffer(`their structure: ${error.message}`);
-  return Error.isError(error) && error.name === NAME ? error : null;
+  return isError(error) && error.name === NAME ? error : null;
 }
 
 /** @returns the error to report if the disk has failed to read a table; otherwise null */
 export function badSectorIn(error: unknown): Error | null {
-  if (!Error.isError(error) || error.name !== "TableUnreadable") return null;
+  if (!isError(error) || error.name !== "TableUnreadable") return null;
   return errorCode(error.cause) === "EIO" ? new FilesDiffer("a table that fails with EIO") : null;
 }
 

@@ -1,3 +1,5 @@
+import { isError } from "@conclave/base";
+
 /** A write or sync failed. Further writes are refused, because the disk's contents are unknown and fsync cannot be retried. */
 export class StorageFailure extends Error {
   override readonly name = "StorageFailure";
@@ -75,9 +77,9 @@ export class DataDirectoryError extends Error {
 
 /** The `code` of a system error or LevelDB error. */
 export function errorCode(error: unknown): unknown {
-  return Error.isError(error) && "code" in error ? error.code : undefined;
+  return isError(error) && "code" in error ? error.code : undefined;
 }
 
 export function textOf(error: unknown): string {
-  return Error.isError(error) ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }

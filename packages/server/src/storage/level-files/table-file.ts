@@ -2,6 +2,7 @@ import { read, readSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { promisify } from "node:util";
 import { isMainThread } from "node:worker_threads";
+import { isError } from "@conclave/base";
 import { KEY_TRAILER_BYTES, maskedCrc32c, VarintReader } from "./formats.ts";
 
 /** Type u8 and checksum u32 after each block. */
@@ -103,8 +104,8 @@ export class TableUnreadable extends Error {
 
 /** Whether the files themselves are at fault, and not a failed system call. Also recognizes the copy that arrives from a thread. */
 export function isTableDamage(error: unknown): error is Error {
-  if (!Error.isError(error) || error.name !== "TableUnreadable") return false;
-  return !(Error.isError(error.cause) && "syscall" in error.cause);
+  if (!isError(error) || error.name !== "TableUnreadable") return false;
+  return !(isError(error.cause) && "syscall" in error.cause);
 }
 
 /** Consecutive blocks of a table. */

@@ -1,6 +1,6 @@
 import type { Stats } from "node:fs";
 import { readdir, rename, rm, stat, truncate } from "node:fs/promises";
-import { assert } from "@conclave/base";
+import { assert, isError } from "@conclave/base";
 import type { Level } from "level";
 import { errorCode, textOf } from "../disk/errors.ts";
 import { checkDirectoryAccess, diskSpaceOf, nodeDisk } from "../disk/node-disk.ts";
@@ -228,7 +228,7 @@ export interface DatabaseHost {
 
 /** Whether LevelDB reported damaged files, as opposed to a system error (permissions, space, a lock). */
 export function isCorruption(error: unknown): boolean {
-  const cause = Error.isError(error) ? error.cause : undefined;
+  const cause = isError(error) ? error.cause : undefined;
   const isMissing = /No such file|does not match|missing files/.test(textOf(cause));
   return errorCode(cause) === "LEVEL_CORRUPTION" || isMissing;
 }
