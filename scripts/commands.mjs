@@ -3,6 +3,7 @@
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import manifest from "../package.json" with { type: "json" };
 
 /** The root of the repository. */
 export const root = fileURLToPath(new URL("..", import.meta.url));
@@ -11,7 +12,7 @@ export const root = fileURLToPath(new URL("..", import.meta.url));
 export const readJson = (path) => JSON.parse(readFileSync(path, "utf8"));
 
 // npm only warns about `engines`, and an older Node would fail with an error that names no cause.
-const needed = Number(/\d+/.exec(readJson(`${root}/package.json`).engines.node));
+const needed = Number(/\d+/.exec(manifest.engines.node));
 if (Number.parseInt(process.versions.node, 10) < needed) {
   process.stderr.write(`Conclave needs Node.js ${needed} or later; this is ${process.version}\n`);
   process.exit(1);

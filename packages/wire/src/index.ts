@@ -19,7 +19,7 @@ export { type EtcdError, goErrorText } from "./etcd-error.ts";
 export * from "./failover.ts";
 export * from "./generated/index.ts";
 export * from "./generated/views.ts";
-export { LIMIT_EXCEEDED } from "./limit-errors.ts";
+export { INDEX_FULL, LIMIT_EXCEEDED } from "./limit-errors.ts";
 export {
   type Claim,
   claimOf,

@@ -8,3 +8,6 @@ export const LIMIT_EXCEEDED = {
   watches: "watch limit exceeded",
   requestsPerSecond: "request rate limit exceeded",
 } as const;
+
+/** How the message for a full index starts. Released SDKs take its prefix as NO_SPACE. */
+export const INDEX_FULL: string = `${LIMIT_EXCEEDED.storedBytes}: the index of keys and leases has reached --max-index-bytes`;

@@ -1,7 +1,8 @@
 // @module-tag limits
 // @module-tag needs/processes
 
-import { type Client, connect, op } from "@conclave/client";
+import { randomUUID } from "node:crypto";
+import { type Client, connect, type Job, op } from "@conclave/client";
 import { expect, test, vi } from "vitest";
 import { builtRelease } from "../../support/built-release.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -94,6 +95,69 @@ test("a backlog that fills the index stops no coordination, and drains", async (
   await expect.poll(() => client.queue("mails").counts(), SOON).toMatchObject({ waiting: 0 });
   await eventually(() => client.kv.put("plain", ""), SOON.timeout);
   expect(deployment.members[0]!.log()).not.toContain("NOSPACE");
+});
+
+test("a backlog of jobs with ids drains, although their ids are kept", async () => {
+  await using deployment = await ProcessCluster.start({ flags: ["--max-index-bytes=1048576"] });
+  await using client = await clientOf(...deployment.endpoints);
+  const queue = client.queue("mails");
+  const ids: string[] = [];
+  const add = () => queue.add(0, { id: ids[ids.push(randomUUID().repeat(2)) - 1]! });
+  const addForever = async (): Promise<void> => {
+    for (;;) await Promise.all(Array.from({ length: 50 }, add));
+  };
+  await expect(addForever()).rejects.toMatchObject({ code: "NO_SPACE" });
+
+  const ran: unknown[] = [];
+  await using _worker = queue.work((job) => void ran.push(job.id), { concurrency: 50 });
+  await expect.poll(() => queue.counts(), SOON).toMatchObject({ waiting: 0, running: 0 });
+  await eventually(() => client.kv.put("plain", ""), SOON.timeout);
+  await queue.add(0, { id: ids[0]! });
+  await queue.add(0, { id: "last" });
+  await expect.poll(() => ran, SOON).toContain("last");
+  expect(ran.filter((id) => id === ids[0])).toHaveLength(1);
+  expect(deployment.members[0]!.log()).not.toContain("NOSPACE");
+});
+
+test("a job whose write meets a full index waits for space, and shards still get owners", async () => {
+  await using deployment = await ProcessCluster.start({ flags: ["--max-index-bytes=1048576"] });
+  await using client = await clientOf(...deployment.endpoints);
+  await client.queue("mails").add(0);
+  const runShards = async (): Promise<void> => {
+    await using worker = await clientOf(...deployment.endpoints);
+    const stop = new AbortController();
+    const owned = new Set<unknown>();
+    const running = worker.shards("group", { count: 2 }).run(
+      async (shard) => {
+        owned.add(shard.id);
+        await shard.until();
+      },
+      { signal: stop.signal },
+    );
+    await expect.poll(() => owned.size, SOON).toBe(2);
+    stop.abort();
+    await running;
+  };
+  await runShards();
+  await expect(fill(client, KEYS_MAX)).rejects.toMatchObject({ code: "NO_SPACE" });
+  const fillRest = async (): Promise<void> => {
+    for (let at = KEYS_MAX; ; at++) await client.kv.put(keyOf(at), "");
+  };
+  await expect(fillRest()).rejects.toMatchObject({ code: "NO_SPACE" });
+
+  let attempts = 0;
+  const handler = async (job: Job<unknown>): Promise<void> => {
+    attempts = job.attempt;
+    await job.kv.put("result", "yes");
+  };
+  const options = { retries: 1, backoff: () => 50, onError: () => {} };
+  await using _worker = client.queue("mails").work(handler, options);
+  await expect.poll(() => attempts, SOON).toBeGreaterThan(2);
+
+  await runShards();
+
+  await client.kv.deleteAll("seen/");
+  await expect.poll(() => client.kv.count("result"), SOON).toBe(1);
 });
 
 test("a burst of plain writes leaves the reserve to coordination", async () => {

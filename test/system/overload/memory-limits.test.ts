@@ -153,41 +153,60 @@ limitTest(
   },
 );
 
-limitTest("all limits are reached at once, beside a full index and reserve", async (run) => {
-  await grantAll(run, 2);
-  // The events of each delete are just within their limit.
-  const value = randomBytes(220);
-  await putAll(run, KEYS_MAX, (at) => ({ key: keyAt("app/plain", at), value }));
-  await putAll(run, KEYS_MAX, (at) => ({ key: keyAt("app/lease", at), value, lease: leaseAt(0) }));
-  await putValues(run, "large", 32);
-  const fill = () => putAll(run, 5_000_000, (at) => ({ key: keyAt("fill", at) }));
-  await run.phase(
-    "fill",
-    async () => {
-      await run.send(KV.Txn, 4, () => copiesOf("large", 16), 1);
-      await expect(fill()).rejects.toThrow("--max-index-bytes");
-      await expect(fillReserve(run)).rejects.toThrow(FULL);
-    },
-    ONE_LARGE_WRITE,
-  );
-  const watchers = [await watchPrevious(run, "app"), await watchPrevious(run, "app", "HTTP")];
-  const others = [await watchPrevious(run, "app/plain"), await watchPrevious(run, "app/lease")];
-  const bytesMin = KEYS_MAX * (value.length + 50);
-  const all = async (): Promise<void> => {
-    await Promise.all([
-      run.send(KV.Range, 2, () => ({ ...sortOf("large"), limit: 1 })),
-      deleteAll(run, "app/plain"),
-      run.send(Lease.LeaseRevoke, 1, () => ({ ID: leaseAt(0) })),
-    ]);
-    expect(await refusalsOf(run, watchers, 2 * bytesMin)).toEqual([]);
-    expect(await refusalsOf(run, others, bytesMin)).toEqual([]);
-  };
-  const small = { ...sortOf("fill"), rangeEnd: keyAt("fill", 900_000), limit: 1 };
-  await run.phase("sort of small values", () => run.send(KV.Range, 2, () => small));
-  await run.phase("deletes", all, ONE_LARGE_WRITE);
-  await run.member.kill();
-  await run.phase("start", () => run.restart(), ONE_LARGE_WRITE);
-});
+limitTest(
+  "all limits are reached at once, beside a full index, reserve and history",
+  async (run) => {
+    await grantAll(run, 2);
+    // The events of each delete are just within their limit.
+    const value = randomBytes(220);
+    await putAll(run, KEYS_MAX, (at) => ({ key: keyAt("app/plain", at), value }));
+    await putAll(run, KEYS_MAX, (at) => ({
+      key: keyAt("app/lease", at),
+      value,
+      lease: leaseAt(0),
+    }));
+    await putValues(run, "large", 32);
+    const fill = () => putAll(run, 5_000_000, (at) => ({ key: keyAt("fill", at) }));
+    await run.phase(
+      "fill",
+      async () => {
+        await run.send(KV.Txn, 4, () => copiesOf("large", 16), 1);
+        await expect(fill()).rejects.toThrow("--max-index-bytes");
+        // Nearly all of the reserve. The alarm would keep the history from growing.
+        await putAll(run, 30_000, (at) => ({ key: keyAt("reserve", at), lease: leaseAt(1) }));
+      },
+      ONE_LARGE_WRITE,
+    );
+    const watchers = [await watchPrevious(run, "app"), await watchPrevious(run, "app", "HTTP")];
+    const others = [await watchPrevious(run, "app/plain"), await watchPrevious(run, "app/lease")];
+    const bytesMin = KEYS_MAX * (value.length + 50);
+    const all = async (): Promise<void> => {
+      await Promise.all([
+        run.send(KV.Range, 2, () => ({ ...sortOf("large"), limit: 1 })),
+        deleteAll(run, "app/plain"),
+        run.send(Lease.LeaseRevoke, 1, () => ({ ID: leaseAt(0) })),
+      ]);
+      expect(await refusalsOf(run, watchers, 2 * bytesMin)).toEqual([]);
+      expect(await refusalsOf(run, others, bytesMin)).toEqual([]);
+    };
+    const small = { ...sortOf("fill"), rangeEnd: keyAt("fill", 900_000), limit: 1 };
+    await run.phase("sort of small values", () => run.send(KV.Range, 2, () => small));
+    const lockAt = (at: number) => Buffer.from(`lock/${at}/`.padEnd(10_000, "-"));
+    const handOver = (at: number) => ({
+      success: [
+        { requestPut: { key: lockAt(at + 1), lease: leaseAt(1) } },
+        { requestDeleteRange: { key: lockAt(at) } },
+      ],
+    });
+    const withHistory = async (): Promise<void> => {
+      await expect(run.send(KV.Txn, 100_000, handOver, 16)).rejects.toThrow("--max-index-bytes");
+      await all();
+    };
+    await run.phase("deletes", withHistory, ONE_LARGE_WRITE);
+    await run.member.kill();
+    await run.phase("start", () => run.restart(), ONE_LARGE_WRITE);
+  },
+);
 
 limitTest("a write deletes 12.8 MiB of long keys from a full index, and no more", async (run) => {
   const longAt = (at: number) => Buffer.from(`app/${1_000_000 + at}`.padEnd(1024, "-"));

@@ -50,6 +50,7 @@ test.each<[string, TxnRequestInit]>([
 test.each<[string, TxnRequestInit]>([
   ["a new key", { success: [put("new")] }],
   ["an update", { success: [put("old", { ignoreLease: true })] }],
+  ["a move of a key onto a lease", { success: [del("lock"), put("old", LEASED)] }],
   ["a new key under a lock", { compare: [{ key: bytes("lock") }], success: [put("new")] }],
   ["a new key beside a put on a lease", { success: [put("marker", LEASED), put("new")] }],
   ["a new key beside a delete of nothing", { success: [del("absent"), put("new")] }],

@@ -18,10 +18,11 @@ export interface IndexEffect {
   /** The memory of the keys without a lease that it creates. */
   readonly addedBytes: number;
   /**
-   * Whether it may use the reserve of a full index: it puts a key on a lease or deletes
-   * one, and creates no more keys without a lease than it deletes; or it states that it
-   * records the progress or the outcome of work. A lease among its comparisons is not enough,
-   * because a producer that holds a lock would fill the reserve for good.
+   * Whether it may use the reserve of a full index: it puts a key on a lease or deletes one,
+   * creates no more keys without a lease than it deletes, and moves no such key onto a lease, where
+   * it would take more; or it states that it records the progress or the outcome of work. A lease
+   * among its comparisons is not enough, because a producer that holds a lock would fill the
+   * reserve for good.
    */
   readonly isCoordination: boolean;
 }
@@ -32,17 +33,25 @@ interface Counts {
   readonly addedKeys: number;
   readonly hasPut: boolean;
   readonly leasesOrDeletes: boolean;
+  readonly movesOntoLease: boolean;
 }
 
-const NOTHING: Counts = { addedBytes: 0, addedKeys: 0, hasPut: false, leasesOrDeletes: false };
+const NOTHING: Counts = {
+  addedBytes: 0,
+  addedKeys: 0,
+  hasPut: false,
+  leasesOrDeletes: false,
+  movesOntoLease: false,
+};
 
 /** It depends on which keys exist, so a refusal must not reach a user who may not write them. */
 export function indexEffectOf(store: MvccStore, request: PutRequest | TxnRequest): IndexEffect {
   const isTxn = "compare" in request;
   const counts = isTxn ? ofTxn(store, request) : ofPut(store, request);
-  const { addedBytes, addedKeys, hasPut, leasesOrDeletes } = counts;
+  const { addedBytes, addedKeys, hasPut, leasesOrDeletes, movesOntoLease } = counts;
   const isMarked = isTxn && request.compare.some(({ version }) => isFinishing(version));
-  return { hasPut, addedBytes, isCoordination: isMarked || (leasesOrDeletes && addedKeys <= 0) };
+  const addsNoData = leasesOrDeletes && addedKeys <= 0 && !movesOntoLease;
+  return { hasPut, addedBytes, isCoordination: isMarked || addsNoData };
 }
 
 const isFinishing = (version: number | null | undefined): boolean =>
@@ -51,15 +60,18 @@ const isFinishing = (version: number | null | undefined): boolean =>
 function ofPut(store: MvccStore, put: PutRequest): Counts {
   const { key, lease, ignoreLease, ignoreValue } = put;
   const name = byteStringOf(key);
-  const isLeased = lease !== 0n || (ignoreLease && store.leases.leaseOf(name) !== 0n);
+  const exists = store.index.liveAt(name, store.revision) !== NO_SLOT;
+  const wasLeased = store.leases.leaseOf(name) !== 0n;
+  const isLeased = lease !== 0n || (ignoreLease && wasLeased);
   // These two fail for an absent key. The lock service has such a put in its other branch.
   const mayAdd = !isLeased && !ignoreLease && !ignoreValue;
-  const isAdded = mayAdd && store.index.liveAt(name, store.revision) === NO_SLOT;
+  const isAdded = mayAdd && !exists;
   return {
     addedBytes: isAdded ? memoryBytesOf(1, 1, key.length) : 0,
     addedKeys: Number(isAdded),
     hasPut: true,
     leasesOrDeletes: isLeased,
+    movesOntoLease: isLeased && exists && !wasLeased,
   };
 }
 
@@ -79,6 +91,7 @@ function ofTxn(store: MvccStore, { success, failure }: TxnRequest): Counts {
     addedKeys: Math.max(a.addedKeys, b.addedKeys),
     hasPut: a.hasPut || b.hasPut,
     leasesOrDeletes: a.leasesOrDeletes || b.leasesOrDeletes,
+    movesOntoLease: a.movesOntoLease || b.movesOntoLease,
   };
 }
 
@@ -96,4 +109,5 @@ const sum = (a: Counts, b: Counts): Counts => ({
   addedKeys: a.addedKeys + b.addedKeys,
   hasPut: a.hasPut || b.hasPut,
   leasesOrDeletes: a.leasesOrDeletes || b.leasesOrDeletes,
+  movesOntoLease: a.movesOntoLease || b.movesOntoLease,
 });

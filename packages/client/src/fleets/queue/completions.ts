@@ -46,6 +46,10 @@ type Batch = readonly Entry<Completion, void>[];
 const needsDoneCheck = ({ mayBeDone, result }: Completion): boolean =>
   mayBeDone && result.kind !== "done";
 
+/** Whether the result has an error or a lease for its id, which are left out if space is short. */
+const hasExtras = ({ item }: Batch[number]): boolean =>
+  item.result.kind !== "done" || item.job.header.id !== undefined;
+
 /** Records the results of attempts, many in one transaction. A job that another worker has taken over is left alone. */
 export class Completions {
   readonly #queue: QueueParts;
@@ -80,13 +84,16 @@ export class Completions {
   }
 
   async #write(batch: Batch): Promise<void> {
-    let storesErrors = batch.some(({ item }) => item.result.kind !== "done");
+    const { finishedIds } = this.#queue;
+    let storesExtras = batch.some(hasExtras);
     for (let left = batch; left.length > 0;) {
       try {
-        left = await this.#commit(left, storesErrors);
+        left = await this.#commit(left, storesExtras);
       } catch (error) {
-        if (storesErrors && isFull(error)) storesErrors = false;
-        else if (hasCode(error, "LEASE_NOT_FOUND")) this.#queue.finishedIds.onLeaseNotFound();
+        if (storesExtras && isFull(error)) {
+          storesExtras = false;
+          finishedIds.onNoSpace();
+        } else if (hasCode(error, "LEASE_NOT_FOUND")) finishedIds.onLeaseNotFound();
         else throw error;
       }
     }
@@ -94,8 +101,8 @@ export class Completions {
   }
 
   /** Returns the entries that need another transaction. */
-  async #commit(batch: Batch, storesErrors: boolean): Promise<Batch> {
-    const outcome = await this.#ledger.commit(await this.#txnOf(batch, storesErrors), this.#signal);
+  async #commit(batch: Batch, storesExtras: boolean): Promise<Batch> {
+    const outcome = await this.#ledger.commit(await this.#txnOf(batch, storesExtras), this.#signal);
     if (outcome.succeeded) {
       for (const { item, settled } of batch) {
         if (item.claim !== null) item.claim.left -= 1;
@@ -117,15 +124,15 @@ export class Completions {
     return hasGuardFailed ? [] : left;
   }
 
-  async #txnOf(batch: Batch, storesErrors: boolean): Promise<LedgerTxn> {
+  async #txnOf(batch: Batch, storesExtras: boolean): Promise<LedgerTxn> {
     const { context, keys, finishedIds } = this.#queue;
     // Retries and finished ids are dated. A failed check must not keep a result from being recorded.
-    if (batch.some(({ item }) => item.result.kind !== "done" || item.job.header.id !== undefined)) {
+    if (batch.some(hasExtras)) {
       const clock = context.singleton(AgreedClock);
       await clock.check(keys.of("paused"), this.#signal).catch(() => {});
     }
     const conditions = this.#guard === undefined ? [] : [this.#guard];
-    if (!storesErrors) conditions.push(asOutcome(keys.of("paused")));
+    if (!storesExtras) conditions.push(asOutcome(keys.of("paused")));
     const writes: Op<unknown>[] = [];
     const otherwise: Op<unknown>[] = [];
     const change = { ...NO_JOBS, running: -batch.length };
@@ -148,7 +155,7 @@ export class Completions {
         change.waiting += 1; // Both the removal and the claim subtracted it.
       } else if (result.kind !== "done") {
         change[result.kind === "dead" ? "dead" : "delayed"] += 1;
-        const stored = storesErrors ? result : { ...result, error: ERROR_OMITTED };
+        const stored = storesExtras ? result : { ...result, error: ERROR_OMITTED };
         writes.push(...this.#putFailed(job, stored));
       } else if (job.header.id !== undefined) doneIds.push(job.header.id);
     }
@@ -156,7 +163,7 @@ export class Completions {
     for (const [claim, count] of countByClaim) {
       if (claim.left === count) writes.push(op.delete(claim.key));
     }
-    const purpose = storesErrors ? "optional" : "finishing";
+    const purpose = storesExtras ? "optional" : "finishing";
     return { conditions, writes, otherwise, change, purpose };
   }
 

@@ -49,7 +49,13 @@ export class FinishedIds {
     this.#lease = null;
   }
 
-  /** @returns 0 at the lease limit, or in a full store */
+  /** An id on a lease takes more of a member's index than its job did, so a backlog could not drain. */
+  onNoSpace(): void {
+    const nowMs = this.#context.runtime.clock.nowMs();
+    this.#lease = { id: 0n, usableUntilMs: nowMs + this.#keepMs * LEASE_SHARE };
+  }
+
+  /** @returns 0 at the lease limit, or if space is short */
   async #leaseId(): Promise<bigint> {
     const context = this.#context;
     const nowMs = context.runtime.clock.nowMs();

@@ -1,4 +1,6 @@
 import { format } from "node:util";
+import { isIndexFull } from "../../etcd/session/full-store.ts";
+import { causesOf } from "../../lifecycle/callback-errors.ts";
 import { FailureLog } from "../../lifecycle/failure-log.ts";
 import { refuseLazy, unfinishedWorkError } from "../../lifecycle/lazy-results.ts";
 import { runCallback, startTimeout } from "../../lifecycle/run-callback.ts";
@@ -276,6 +278,11 @@ export class WorkerLoop<T> {
     if (!isFinal && (isShuttingDown || isOutage || owner.registration.lost.aborted))
       return interrupted(error);
     this.#warnOfFailure(thrown);
+    if (!isFinal && this.#options.retries > 0 && causesOf(thrown).some(isIndexFull)) {
+      // The delay grows with every attempt, although none of them counts.
+      const delayMs = this.#backoffMs({ ...header, spared: 0 }, thrown);
+      return { kind: "retry", error, delayMs, isSpared: true };
+    }
     if (isFinal || this.#isLastAttempt(header)) return { kind: "dead", error };
     return { kind: "retry", error, delayMs: this.#backoffMs(header, thrown) };
   }

@@ -4,8 +4,9 @@
  * abandoned request fails however late it arrives.
  */
 import { assert, byteStringOf } from "@conclave/base";
+import type { WritePurpose } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
-import { type Comparison, compare } from "../../etcd/kv/compare.ts";
+import { type Comparison, compare, withPurpose } from "../../etcd/kv/compare.ts";
 import { type DeleteResult, type Op, op } from "../../etcd/kv/op.ts";
 import { isFull } from "../../etcd/session/full-store.ts";
 import type { CallLimits } from "../../etcd/transport/transport.ts";
@@ -32,13 +33,17 @@ export interface Guarded {
   onGuardFailed(): Error;
 }
 
+export interface WriteOptions extends CallLimits {
+  readonly purpose?: WritePurpose | undefined;
+}
+
 /** One call of {@link OrderedWrites.commit}, over all of its requests. */
 interface Write {
   readonly ops: Ops;
   readonly signal: AbortSignal | undefined;
   readonly deadlineMs: number;
   /** The limits for another request: the signal, and the time that is left. */
-  readonly rest: () => CallLimits;
+  readonly rest: () => WriteOptions;
   /** Whether its results can be recovered, so that it may continue on another member. */
   readonly isReroutable: boolean;
   /** The last completed write before this one was sent. */
@@ -80,7 +85,7 @@ export class OrderedWrites {
   }
 
   /** @returns the results of `ops` */
-  commit(ops: Ops, limits: CallLimits): Promise<readonly unknown[]> {
+  commit(ops: Ops, limits: WriteOptions): Promise<readonly unknown[]> {
     return this.#track(this.#commit(ops, limits));
   }
 
@@ -99,7 +104,7 @@ export class OrderedWrites {
     return write.finally(() => this.#inProgress.delete(write));
   }
 
-  async #commit(ops: Ops, limits: CallLimits): Promise<readonly unknown[]> {
+  async #commit(ops: Ops, limits: WriteOptions): Promise<readonly unknown[]> {
     const { runtime, transport } = this.#context;
     const { signal, timeoutMs, activeClock } = transport.withTimeout(limits);
     const clock = activeClock ?? runtime.clock;
@@ -108,6 +113,7 @@ export class OrderedWrites {
       signal,
       timeoutMs: Math.max(1, Math.ceil(deadlineMs - clock.nowMs())),
       activeClock,
+      purpose: limits.purpose,
     });
     const isDelayed = this.#repeating.size > 0;
     if (isDelayed) await this.#waitFor(this.#repeatsOf(this.#keysOf(ops)), rest());
@@ -219,7 +225,7 @@ export class OrderedWrites {
   /**
    * Sends the write, and sends it again if it was refused only because the key had been rewritten.
    */
-  async #send(ops: Ops, first: CallLimits, rest: () => CallLimits): Promise<readonly unknown[]> {
+  async #send(ops: Ops, first: WriteOptions, rest: () => CallLimits): Promise<readonly unknown[]> {
     const effect = ops.every((each) => each.isRead) ? "read" : "once";
     for (let limits = first; ; limits = { ...first, ...rest() }) {
       if (this.#mustCancelBefore(ops)) await this.cancelAbandoned(limits);
@@ -228,7 +234,7 @@ export class OrderedWrites {
       const abandon = (): void => {
         if (effect === "once") this.#abandoned = Math.max(this.#abandoned, revision);
       };
-      const sending = this.#ifUnchanged(ops, revision)
+      const sending = this.#ifUnchanged(ops, revision, first.purpose)
         .then(...ops)
         .else(op.getAll({ key: this.#hold.key }, { keysOnly: true }))
         .commitAs(effect, limits);
@@ -272,9 +278,10 @@ export class OrderedWrites {
     if (this.#abandoned === abandoned) this.#abandoned = 0;
   }
 
-  #ifUnchanged(ops: Ops, revision: number) {
+  #ifUnchanged(ops: Ops, revision: number, purpose?: WritePurpose) {
     const isUnchanged = compare({ key: this.#hold.key }).modRevision.lt(revision + 1);
-    return this.#context.txn().if(...this.#hold.guards(ops), isUnchanged);
+    const marks = purpose ? [withPurpose(this.#hold.key, purpose)] : [];
+    return this.#context.txn().if(...this.#hold.guards(ops), isUnchanged, ...marks);
   }
 }
 

@@ -20,10 +20,11 @@ test.each([
 });
 
 const MIB = 2 ** 20;
+const EMPTY = { isLoaded: true, indexBytes: 0, indexHistoryBytes: 0, leaseBytes: 0, keyCount: 0 };
 
 /** The index of a member with 512 MiB, which has started empty. */
 function indexOf(requiredMiB: number, historyMiB: number, keepsHistory = false): IndexSpace {
-  const machine = { isLoaded: true, indexBytes: 0, indexHistoryBytes: 0, leaseBytes: 0 };
+  const machine = { ...EMPTY };
   const options = { bytesMax: 128 * MIB, memoryBytes: 512 * MIB, keepsHistory };
   const index = new IndexSpace(machine as StateMachine, options);
   index.onTick();
@@ -41,10 +42,10 @@ function acceptedBy(index: IndexSpace): string {
 test.each([
   { required: 127, history: 0, keeps: false, accepts: "all" },
   { required: 128, history: 0, keeps: false, accepts: "coordination" },
-  { required: 135, history: 50, keeps: false, accepts: "coordination" },
+  { required: 135, history: 8, keeps: false, accepts: "coordination" },
   { required: 136, history: 0, keeps: false, accepts: "alarm" },
-  { required: 0, history: 191, keeps: false, accepts: "coordination" },
-  { required: 0, history: 192, keeps: false, accepts: "no puts" },
+  { required: 0, history: 143, keeps: false, accepts: "coordination" },
+  { required: 0, history: 144, keeps: false, accepts: "no puts" },
   { required: 0, history: 135, keeps: true, accepts: "coordination" },
   { required: 0, history: 136, keeps: true, accepts: "alarm" },
 ])(
@@ -56,10 +57,28 @@ test.each([
 
 test("history that a member starts with refuses no lock, however large it is", () => {
   const history = { indexBytes: 300 * MIB, indexHistoryBytes: 300 * MIB };
-  const machine = { isLoaded: true, leaseBytes: 0, revision: 9, ...history } as StateMachine;
+  const machine = { ...EMPTY, revision: 9, ...history } as StateMachine;
   const index = new IndexSpace(machine, { bytesMax: 128 * MIB, memoryBytes: 512 * MIB });
   index.onTick();
   expect(acceptedBy(index)).toBe("coordination");
+});
+
+test("the deletion of the keys that fill the index refuses no lock, and lifts no limit", () => {
+  const machine = { ...EMPTY };
+  const options = { bytesMax: 128 * MIB, memoryBytes: 512 * MIB };
+  const index = new IndexSpace(machine as StateMachine, options);
+  const acceptedAt = (keyCount: number, sizeMiB: number, historyMiB: number): string => {
+    const indexHistoryBytes = historyMiB * MIB;
+    Object.assign(machine, { keyCount, indexBytes: sizeMiB * MIB, indexHistoryBytes });
+    index.onTick();
+    return acceptedBy(index);
+  };
+  expect(acceptedAt(0, 0, 0)).toBe("all");
+  expect(acceptedAt(1.5 * MIB, 128, 0)).toBe("coordination");
+  expect(acceptedAt(0, 200, 200)).toBe("coordination");
+  expect(acceptedAt(0, 216, 216)).toBe("no puts");
+  expect(acceptedAt(0, 0, 0)).toBe("all");
+  expect(acceptedAt(0, 144, 144)).toBe("no puts");
 });
 
 test("plain writes in progress take at most an eighth of the reserve", () => {

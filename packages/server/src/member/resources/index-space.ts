@@ -1,6 +1,6 @@
 import { Status } from "@conclave/base";
 import type { StateMachine } from "@conclave/state-machine";
-import { type EtcdError, LIMIT_EXCEEDED } from "@conclave/wire";
+import { type EtcdError, INDEX_FULL } from "@conclave/wire";
 import {
   headroomOf,
   indexPressure,
@@ -23,7 +23,9 @@ const RESERVE_OVERSHOOT_PART = 1 / 8;
 /** More than the writes in progress can add. Further from the limit, no write is examined. */
 const NEAR_BYTES = 64 * 1024 ** 2;
 /** The last seconds of history are never compacted, so they need a limit: this fraction of the memory. */
-const MEMORY_PART_MAX = 3 / 8;
+const MEMORY_PART_MAX = 9 / 32;
+/** What the deletion of a key adds to the index until it is compacted. */
+const DELETION_BYTES = 48;
 
 export interface IndexSpaceOptions {
   /** Infinity: none. */
@@ -42,7 +44,7 @@ export interface IndexSpaceOptions {
 export class IndexSpace {
   /** Infinity: none. */
   readonly bytesMax: number;
-  /** Released SDKs take this prefix as NO_SPACE, and do not repeat a request with this status. */
+  /** Released SDKs do not repeat a request with this status. */
   readonly refusal: EtcdError;
   readonly #machine: StateMachine;
   /** Unlike the keys, leases are on the heap, which does not grow with a large memory. */
@@ -56,6 +58,8 @@ export class IndexSpace {
   readonly #overflowBytes: number;
   /** The smallest size since the start. History that was loaded is in memory already. */
   #smallestBytes = Number.POSITIVE_INFINITY;
+  /** The most keys that have existed since the index became full. */
+  #keyCountMax = 0;
   /** What the writes in progress will add without a lease. Counted only while {@link isNearlyFull}. */
   pendingBytes = 0;
 
@@ -72,7 +76,7 @@ export class IndexSpace {
     this.#leaseWeight = bytesMax === Infinity ? 1 : Math.max(1, bytesMax / leaseBytesMax);
     this.refusal = {
       code: Status.FAILED_PRECONDITION,
-      message: `${LIMIT_EXCEEDED.storedBytes}: the index of keys and leases has reached --max-index-bytes (${bytesMax}); delete keys or revoke leases, or give the members more memory`,
+      message: `${INDEX_FULL} (${bytesMax}); delete keys or revoke leases, or give the members more memory`,
     };
   }
 
@@ -124,7 +128,10 @@ export class IndexSpace {
   admits(isCoordination: boolean): boolean {
     if (isCoordination) {
       const floorBytes = Math.max(this.#fullBytes, this.#smallestBytes);
-      return this.sizeBytes < Math.max(this.#overflowBytes, floorBytes + this.#reserveBytes);
+      // Deleting many keys is the remedy for a full index, so its history must not stop locks.
+      const deletedKeys = Math.max(0, this.#keyCountMax - this.#machine.keyCount);
+      const countedBytes = this.sizeBytes - deletedKeys * DELETION_BYTES;
+      return countedBytes < Math.max(this.#overflowBytes, floorBytes + this.#reserveBytes);
     }
     const overshootBytes = this.requiredBytes + this.pendingBytes - this.#fullBytes;
     return !this.isFull && overshootBytes < RESERVE_OVERSHOOT_PART * this.#reserveBytes;
@@ -139,7 +146,8 @@ export class IndexSpace {
    * after a further write. If nothing else fills the index, this leaves some room for that write.
    */
   onTick(): void {
-    const { isLoaded, needsCompaction, compactRevision, revision } = this.#machine;
+    const { isLoaded, needsCompaction, compactRevision, revision, keyCount } = this.#machine;
+    this.#keyCountMax = this.isFull ? Math.max(this.#keyCountMax, keyCount) : keyCount;
     if (isLoaded) this.#smallestBytes = Math.min(this.#smallestBytes, this.sizeBytes);
     if (!isLoaded || needsCompaction || compactRevision === this.#compactRevision) return;
     this.#compactRevision = compactRevision;

@@ -57,10 +57,15 @@ export async function commitPlan(
 
   let revision = 0;
   for (const batch of inBatches(op.put(keys.plan, JSON.stringify(turnover)), changes)) {
+    // Assignments have no lease, and shards must get an owner even if a member's index is full.
     const results = await context
       .singleton(PlanPatience)
-      .run(signal, ({ timeoutMs }) => term.kv.commit(batch, { signal, timeout: timeoutMs }));
-    revision = results[0]!.revision;
+      .run(signal, ({ timeoutMs }) =>
+        context.lifecycle.trackCall(
+          term.kv.writes.commit(batch, { signal, timeoutMs, purpose: "finishing" }),
+        ),
+      );
+    revision = (results[0] as { readonly revision: number }).revision;
   }
   // If this fails, the leases of the ended reservations expire.
   for (const leaseId of endedLeases) context.leases.revoke(leaseId).catch(() => {});

@@ -1,5 +1,5 @@
 import type { ClientContext } from "../../../etcd/context.ts";
-import { type Comparison, compare } from "../../../etcd/kv/compare.ts";
+import { type Comparison, compare, withPurpose } from "../../../etcd/kv/compare.ts";
 import { op } from "../../../etcd/kv/op.ts";
 import type { Report, WorkerRecord } from "../group/format.ts";
 import type { RegisteredWorker } from "./registered-worker.ts";
@@ -66,9 +66,10 @@ export class RegistrationKey {
     const { term, watchdog, leaseId } = this.#worker;
     const status = this.#status();
     this.#published = summaryOf(status);
+    const marks = status.isLeaving ? [withPurpose(term.key, "finishing")] : [];
     const { succeeded, revision, results } = await this.#context
       .txn()
-      .if(compare({ key: term.key }).leaseId.eq(leaseId), this.isUnchanged)
+      .if(compare({ key: term.key }).leaseId.eq(leaseId), this.isUnchanged, ...marks)
       .then(...this.#writesFor(status))
       .else(op.get(term.key))
       .commitAs("once", { signal, isReroutable: true });
