@@ -2,7 +2,8 @@
 // @module-tag needs/processes
 // @module-tag ci
 
-import { symlink } from "node:fs/promises";
+import { lstatSync } from "node:fs";
+import { cp, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Network, separateHosts } from "../../support/hosts/network.ts";
@@ -45,6 +46,24 @@ async function twoHosts(scheme = "http") {
     return (await network.spawn("other", command).result()).stdout;
   };
   return { network, url, launch, serve, start, remote, local, statusOf };
+}
+
+/** Adds a voter to the member with default peer settings. */
+async function addSecond(
+  network: Network,
+  local: (...args: string[]) => Promise<string>,
+): Promise<void> {
+  const peerUrl = "http://127.0.0.1:2480";
+  await local("member", "add", "m2", `--peer-urls=${peerUrl}`);
+  const second = network.spawn("member", [
+    ...[...CONCLAVE, "serve", "--name=m2", "--log-outputs=stdout"],
+    `--data-dir=${join(network.directory, "m2")}`,
+    ...["--listen-client-urls=http://127.0.0.1:2479", `--listen-peer-urls=${peerUrl}`],
+    `--initial-cluster=default=http://127.0.0.1:2380,m2=${peerUrl}`,
+    "--initial-cluster-state=existing",
+  ]);
+  await second.waitForOutput(/ready to serve clients/);
+  await expect.poll(() => local("member", "list")).not.toMatch(/learner|true/);
 }
 
 describe.skipIf(missing !== "")(`a member on a network address${missing}`, () => {
@@ -114,6 +133,16 @@ describe.skipIf(missing !== "")(`a member on a network address${missing}`, () =>
     expect(await remote(`--user=root:${password}`, "put", "a", "1")).toMatchObject({ code: 0 });
   });
 
+  test("gives a remedy that works with a certificate that is not for loopback", async () => {
+    const { serve, remote, local } = await twoHosts("https");
+    await serve("--auto-tls");
+    const { stderr } = await remote("--insecure-skip-tls-verify", "get", "key");
+    const [, flags = ""] = /"conclave auth enable" with (.*?) on the member's/.exec(stderr) ?? [];
+    await local("user", "add", "root", ...flags.split(" "));
+    await local("auth", "enable", ...flags.split(" "));
+    expect(stderr).toMatch(/or serve https .* require client certificates/);
+  });
+
   test("serves clients with certificates, and requires them with --auto-tls too", async () => {
     const { network, serve, remote, local, statusOf } = await twoHosts("https");
     const file = (name: string): string => join(network.directory, "tls", name);
@@ -136,27 +165,58 @@ describe.skipIf(missing !== "")(`a member on a network address${missing}`, () =>
     expect(await remote("put", "key", "value")).toMatchObject({ code: 0 });
   });
 
-  test("refuses peers on its default port until a member is added", async () => {
+  test("refuses peers on its default port until a member is added, but describes its cluster", async () => {
     const { network, serve, local } = await twoHosts();
     const first = await serve();
-    const peerUrl = "http://127.0.0.1:2480";
-    const joining = [
-      ...[...CONCLAVE, "serve", "--name=m2", "--log-outputs=stdout"],
-      `--data-dir=${join(network.directory, "m2")}`,
-      ...["--listen-client-urls=http://127.0.0.1:2479", `--listen-peer-urls=${peerUrl}`],
-      `--initial-cluster=default=http://127.0.0.1:2380,m2=${peerUrl}`,
-      "--initial-cluster-state=existing",
-    ];
-    const early = network.spawn("member", joining);
-    await first.waitForOutput(/refused a connection to the peer port.*member add/);
-    await early[Symbol.asyncDispose]();
+    const asClient = [...CONCLAVE, "get", "key", "--endpoints=127.0.0.1:2380"];
+    expect((await network.spawn("member", asClient).result()).stderr).toContain(
+      "clients connect to",
+    );
+    const statusOf = async (path: string): Promise<string | undefined> => {
+      const empty = join(network.directory, "empty");
+      await writeFile(empty, new Uint8Array(5));
+      const grpc = ["--http2-prior-knowledge", "-Hcontent-type:application/grpc", "-Hte:trailers"];
+      const request = [
+        curl.path,
+        "-sD-",
+        "-o/dev/null",
+        ...grpc,
+        "--data-binary",
+        `@${empty}`,
+        `http://127.0.0.1:2380${path}`,
+      ];
+      const { stdout } = await network.spawn("member", request).result();
+      return /grpc-status: (\d+)/.exec(stdout)?.[1];
+    };
+    expect(await statusOf("/conclave.Peer/DescribeCluster")).toBe("0");
+    expect(await statusOf("/conclave.Peer/ReplaceMember")).toBe("14");
+    await first.waitForOutput(/refused a call to the peer port.*member add/);
 
-    await local("member", "add", "m2", `--peer-urls=${peerUrl}`);
-    await network.spawn("member", joining).waitForOutput(/ready to serve clients/);
-    await expect.poll(() => local("member", "list")).not.toMatch(/learner|true/);
+    await addSecond(network, local);
     await first[Symbol.asyncDispose]();
     await serve();
     await local("put", "key", "value");
+  });
+
+  test.each([
+    ["no data", "was replaced by another directory"],
+    ["a copy of an earlier start", "is an old copy: it reports start number"],
+    ["a copy of its latest start", "is an old copy: it lists no other member"],
+  ])("stops if it returns to its peers with default settings and %s", async (data, reason) => {
+    const { network, launch, serve, local } = await twoHosts();
+    const [directory, copy] = [join(network.directory, "data"), join(network.directory, "copy")];
+    let first = await serve();
+    await cp(directory, copy, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+    if (data.includes("earlier")) {
+      await first[Symbol.asyncDispose]();
+      first = await serve();
+    }
+    await addSecond(network, local);
+    await first[Symbol.asyncDispose]();
+    await rm(directory, { recursive: true });
+    if (data !== "no data") await rename(copy, directory);
+    const { stdout, stderr } = await launch([...CONCLAVE, "serve"]).result();
+    expect(stdout + stderr).toContain(`its data directory ${reason}`);
   });
 
   test("is open and starts at revision 1 if it is invoked as etcd", async () => {

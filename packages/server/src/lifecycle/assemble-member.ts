@@ -21,6 +21,7 @@ import { DIRECT_BYTES_MAX } from "../storage/disk/direct-file.ts";
 import { GROUP_BYTES_USUAL } from "../storage/log/wal.ts";
 import { GROUP_BODY_BYTES_MAX } from "../storage/log/wal-format.ts";
 import type { MemberProfile } from "../storage/member-profile.ts";
+import { closedUntilPeers } from "./closed-peer-port.ts";
 
 // These constants are in layers that do not import each other.
 assert(GROUP_BYTES_USUAL <= DIRECT_BYTES_MAX, "a full group of the log must be one direct write");
@@ -36,6 +37,8 @@ export interface MemberHost
   readonly disk: Pick<MemberOptions, "storage" | "diskSpace" | "diskAlarmMark" | "ballast">;
   readonly network: Pick<MemberOptions, "dial" | "clientUrls" | "peerUrls" | "listedPeerUrls">;
   readonly capacity: Capacity;
+  /** Whether peers are refused until one has been added. Default: false. */
+  readonly closesPeerPort?: boolean;
   /** Called only if the cluster has never had users. Null if none are configured. */
   readonly readInitialUsers: (() => Promise<readonly InitialUser[]>) | null;
   /** Creates the file, so it is called only once the state and the users have been accepted. */
@@ -96,7 +99,9 @@ export async function assembleMember(
     atTurnEnd: defer,
     limits: { ...PEER_SERVER_LIMITS, ...limits.peers },
   });
-  member.registerPeerMethods(peerServer);
+  member.registerPeerMethods(
+    host.closesPeerPort ? closedUntilPeers(peerServer, member) : peerServer,
+  );
   redirectClients(peerServer, "members", host.network.clientUrls);
   const clientApi = new ClientApi({
     config,

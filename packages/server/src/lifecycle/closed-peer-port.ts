@@ -1,9 +1,20 @@
+import { Status } from "@conclave/base";
+import { IGNORING } from "../api/held-stream.ts";
 import type { ServerOptions } from "../config/options.ts";
 import type { Member } from "../member/member.ts";
+import { bootOf, identifyPeer, peerUrlsOf } from "../peer/peer-admission.ts";
+import { PeerPath } from "../peer/peer-protocol.ts";
+import type { PeerMethods } from "../peer/peer-service.ts";
 
-/** Logged for a connection to the peer port that is refused. */
-export const NO_PEERS_EXPECTED =
-  "refused a connection to the peer port, because this member has no peers and no peer settings; run `conclave member add` first, or set --listen-peer-urls";
+/** With this status a peer retries. FAILED_PRECONDITION would stop one that introduces itself. */
+const CLOSED = {
+  code: Status.UNAVAILABLE,
+  reason:
+    "the member has no peers and no peer settings; run `conclave member add` first, or set its --listen-peer-urls",
+} as const;
+
+/** Joiners and the check for a second cluster ask for the members. Every other method is closed. */
+const OPEN_PATHS: ReadonlySet<string> = new Set([PeerPath.describeCluster]);
 
 /**
  * A peer needs no user, so with default settings any local program could read and change all keys
@@ -17,7 +28,38 @@ export function hasPeerSettings(options: ServerOptions): boolean {
 }
 
 /** A member counts once its entry is in the log, whose commit may need it, and also after its removal, which it must learn. */
-export function hasHadPeers({ consensus, peers }: Member): boolean {
+function hasHadPeers({ consensus, peers }: Member): boolean {
   const { voters, learners } = consensus.raft.membership;
   return voters.length + learners.length !== 1 || peers.removedMembers().size > 0;
+}
+
+/**
+ * Registers methods on `server` that are refused until the member has had peers. If it has lost
+ * the data that listed them, they still open their links. It then introduces itself to them, and
+ * learns that it is rejected, without reading any of their messages.
+ */
+export function closedUntilPeers(server: PeerMethods, member: Member): PeerMethods {
+  const refuses = (path: string): boolean => {
+    if (OPEN_PATHS.has(path) || hasHadPeers(member)) return false;
+    member.peers.logger.warn(`refused a call to the peer port: ${CLOSED.reason}`);
+    return true;
+  };
+  return {
+    unary: (path, serve) =>
+      server.unary(path, (call, frame, isOwned) => {
+        if (refuses(path)) call.fail(CLOSED.code, CLOSED.reason);
+        else serve(call, frame, isOwned);
+      }),
+    stream: (path, open) =>
+      server.stream(path, (stream) => {
+        if (!refuses(path)) return open(stream);
+        const { metadata } = stream;
+        const from = identifyPeer(metadata, member);
+        const { code, reason } = typeof from === "object" ? from : CLOSED;
+        stream.end(code, reason);
+        if (typeof from !== "object" && path === PeerPath.link)
+          member.peers.onForgottenPeer(from, peerUrlsOf(metadata), bootOf(metadata));
+        return IGNORING;
+      }),
+  };
 }

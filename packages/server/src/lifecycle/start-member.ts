@@ -11,14 +11,13 @@ import { Listeners } from "../listeners/listeners.ts";
 import type { Member } from "../member/member.ts";
 import type { Logger } from "../observe/logger.ts";
 import { MetricsRegistry } from "../observe/metrics.ts";
-import { rateLimited } from "../observe/rate-limited.ts";
 import { peerDial } from "../peer/peer-channels.ts";
 import { Boundary } from "../reporting/boundary.ts";
 import { StateCorruption } from "../storage/disk/errors.ts";
 import type { MemberProfile } from "../storage/member-profile.ts";
 import { registerCertificateMetrics } from "../tls/certificate-metrics.ts";
 import { type AssembledMember, assembleMember, type MemberHost } from "./assemble-member.ts";
-import { hasHadPeers, hasPeerSettings, NO_PEERS_EXPECTED } from "./closed-peer-port.ts";
+import { hasPeerSettings } from "./closed-peer-port.ts";
 import { registerDiskMetrics } from "./disk-metrics.ts";
 import { Failure } from "./failure.ts";
 import type { Joining, RejoinableServer } from "./rejoining-server.ts";
@@ -44,7 +43,7 @@ export async function startMember(
     const profile = await bootstrap(config, options, services);
     const secondCluster = await SecondClusterCheck.begin(config, profile, services);
 
-    const { host, assembled } = await openMember(startup, profile);
+    const { host, assembled } = await openMember(startup, profile, !hasPeerSettings(options));
     parts.assembled = assembled;
     const { member, ready } = assembled;
     await secondCluster.beforeAnswering(member.consensus.raft);
@@ -53,7 +52,7 @@ export async function startMember(
       await refuseOutdatedData(startup, assembled, profile.name);
     }
 
-    servePeers(startup, assembled, hasPeerSettings(options));
+    servePeers(startup, assembled);
     await secondCluster.finish();
     const boundary = new Boundary(clock, logger);
     const metrics = new MetricsRegistry((error) => boundary.record("metrics", error));
@@ -78,10 +77,11 @@ export async function startMember(
 async function openMember(
   startup: Startup,
   profile: MemberProfile,
+  closesPeerPort: boolean,
   stateDamage?: StateCorruption,
 ): Promise<{ readonly host: MemberHost; readonly assembled: AssembledMember }> {
   const { config, failure, parts } = startup;
-  const host = await openSystemHost(startup, profile, stateDamage);
+  const host = { ...(await openSystemHost(startup, profile, stateDamage)), closesPeerPort };
   try {
     return { host, assembled: await failure.race(assembleMember(config, profile, host)) };
   } catch (error) {
@@ -90,7 +90,7 @@ async function openMember(
     await parts.storage?.close();
     delete parts.held;
     delete parts.storage;
-    return openMember(startup, profile, error);
+    return openMember(startup, profile, closesPeerPort, error);
   }
 }
 
@@ -112,19 +112,10 @@ async function refuseOutdatedData(
   });
 }
 
-function servePeers(
-  { parts, logger, clock }: Startup,
-  { peerServer, member }: AssembledMember,
-  expectsPeers: boolean,
-): void {
-  const refusals = rateLimited(logger, clock);
+function servePeers({ parts }: Startup, { peerServer }: AssembledMember): void {
   for (const listener of parts.listeners.peer) {
     listener.serve({
-      onHttp2: (socket, firstBytes) => {
-        if (expectsPeers || hasHadPeers(member)) return peerServer.acceptSocket(socket, firstBytes);
-        refusals.warn(NO_PEERS_EXPECTED);
-        socket.destroy();
-      },
+      onHttp2: (socket, firstBytes) => peerServer.acceptSocket(socket, firstBytes),
       onHttp1: (socket) => socket.destroy(),
     });
   }

@@ -1,8 +1,7 @@
 import type { Clock } from "@conclave/base";
 import type { MemberId, Raft } from "@conclave/raft";
-import type { RpcServer } from "@conclave/rpc";
 import { rateLimited } from "../observe/rate-limited.ts";
-import { registerPeerService } from "../peer/peer-service.ts";
+import { type PeerMethods, registerPeerService } from "../peer/peer-service.ts";
 import type { KnownBoots } from "../storage/boot-record.ts";
 import type { TokenFile } from "../storage/token-file.ts";
 import { Consensus, restoreRaft } from "./consensus/consensus.ts";
@@ -115,7 +114,7 @@ export class Member {
   }
 
   /** Registers the peer service. */
-  registerPeerMethods(server: RpcServer): void {
+  registerPeerMethods(server: PeerMethods): void {
     registerPeerService(server, this);
   }
 }

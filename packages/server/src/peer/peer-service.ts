@@ -31,8 +31,10 @@ import { BATCH_RENEWALS_MAX, decodeLeaseIds, renewBatch } from "./renewal-batch.
 const NOTHING = sealFrame(new Uint8Array(0));
 const DAMAGED_TEXT = "the frame was damaged in transit";
 
+export type PeerMethods = Pick<RpcServer, "unary" | "stream">;
+
 /** Registers the methods that members call on each other. */
-export function registerPeerService(server: RpcServer, member: PeerServiceMember): void {
+export function registerPeerService(server: PeerMethods, member: PeerServiceMember): void {
   const { peers, consensus, leases, health, membership } = member;
   const stream = (
     path: string,

@@ -236,6 +236,9 @@ const REMEDY =
 /** The reason for rejecting a process that took over another member's address. See {@link Peers.checkOutsider}. */
 export const REPLACED_DIRECTORY = `${REPLACED}; ${REMEDY}`;
 
+/** See {@link Peers.onForgottenPeer}. */
+export const FORGOTTEN_PEERS = `${OLD_COPY}: it lists no other member, but its cluster has some; ${REMEDY}`;
+
 /**
  * Records the latest start of each peer. A peer whose directory was lost or restored from an old copy has forgotten votes and
  * acknowledgements. It is rejected because its start does not descend from the recorded one.

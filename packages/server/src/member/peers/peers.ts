@@ -22,6 +22,7 @@ import type { MemberState } from "../state/state.ts";
 import {
   type Acknowledged,
   answerOf,
+  FORGOTTEN_PEERS,
   Introduction,
   KnownPeers,
   MemberRejected,
@@ -277,6 +278,17 @@ export class Peers {
     this.sharedCommands.onLink(from, batchVersion);
     const isMember = this.#state.machine.members().has(from);
     if (isMember && boot !== null) this.#known.onLink(from, boot);
+  }
+
+  /**
+   * A member of this cluster tried to open a link, although this one has never had peers, so its
+   * data is outdated. That member's rejection gives the reason. It approves a copy that was taken
+   * during the latest start that it knows, but this member must stop in that case too.
+   */
+  onForgottenPeer(from: MemberId, peerUrls: readonly string[], boot: bigint | null): void {
+    this.links.onPeerSeen(from, peerUrls, boot);
+    if (this.#isApprovedBy(from)) this.#o.onFatal(new MemberRejected(this.#o.id, FORGOTTEN_PEERS));
+    else this.#introduction?.onHeard(from, false);
   }
 
   /** Checks a peer's introduction. @returns null if it may take part, otherwise the reason */
