@@ -102,9 +102,13 @@ test.each([
   ["http://0.0.0.0:2479", /; run .* with --endpoints http:..127.0.0.1:2479 /],
   ["http://[::]:2479", /; run .* with --endpoints http:..127.0.0.1:2479 /],
   ["http://192.0.2.1:2479,http://[::1]:2479", /; run .* with --endpoints http:..\[::1\]:2479 /],
+  ["https://0.0.0.0:2479", /--endpoints https:..127.0.0.1:2479 --insecure-skip-tls-verify on/],
   ["http://192.0.2.1:2479", /; add http:..127.0.0.1:2479 to --listen-client-urls, .*:2479 /],
 ])("the remedy of a member on %s names a URL that is not refused", (urls, remedy) => {
-  const { listenClientUrls } = resolveServerConfig({ listenClientUrls: urls.split(",") });
+  const { listenClientUrls } = resolveServerConfig({
+    listenClientUrls: urls.split(","),
+    autoTls: urls.startsWith("https"),
+  });
   const mode = new ProtectedMode({
     listenClientUrls,
     trustNetwork: false,

@@ -103,8 +103,10 @@ function remedyOf(listenClientUrls: readonly EndpointUrl[]): string {
   // Another member on the machine may have the default port.
   const added = `http://127.0.0.1:${listenClientUrls[0]?.port || "PORT"}`;
   const first = local === undefined ? `add ${added} to --listen-client-urls, and then ` : "";
-  const endpoint = `--endpoints ${local ?? added}`;
-  return `${first}run "conclave user add root" and "conclave auth enable" with ${endpoint} on the member's machine or in its container; or require client certificates with --trusted-ca-file; or start the member with --trust-network (ETCD_TRUST_NETWORK=true, or the option trustNetwork) if everyone who can reach it may read and delete all keys`;
+  // The certificate may not name loopback, and the connection stays on the machine.
+  const unverified = /^(https|unixs):/.test(local ?? "") ? " --insecure-skip-tls-verify" : "";
+  const endpoint = `--endpoints ${local ?? added}${unverified}`;
+  return `${first}run "conclave user add root" and "conclave auth enable" with ${endpoint} on the member's machine or in its container; or serve https client URLs with --cert-file and --key-file, and require client certificates with --trusted-ca-file; or start the member with --trust-network (ETCD_TRUST_NETWORK=true, or the option trustNetwork) if everyone who can reach it may read and delete all keys`;
 }
 
 /** The URL through which the member's own machine reaches a listener as a local caller, or null. */
