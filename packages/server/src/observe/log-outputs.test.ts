@@ -3,7 +3,7 @@
 
 import { execFileSync } from "node:child_process";
 import { readdirSync, rmSync, statSync } from "node:fs";
-import { mkdtemp, open, readdir, readFile, rm } from "node:fs/promises";
+import { mkdtemp, open, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -77,8 +77,9 @@ test("a full file is renamed with a timestamp, and only the newest files are kep
   expect((await Promise.all(contents)).join("")).toBe("line 6 ...\nline 7 ...\nline 8 ...\n");
 });
 
-test("rotated files are compressed if configured", async () => {
+test("rotated files are compressed if configured, and keep their mode", async () => {
   const path = await temporaryFile();
+  await writeFile(path, "", { mode: 0o600 });
   const file = new LogFile(path, { ...LIMITS, isCompressed: true }, ticking());
   await writeTo(file, "the first line\n", "the second line\n");
   const compressed = await vi.waitFor(async () => {
@@ -87,6 +88,7 @@ test("rotated files are compressed if configured", async () => {
     return join(path, "..", names[0]!);
   }, 10_000);
   expect(gunzipSync(await readFile(compressed)).toString()).toBe("the first line\n");
+  if (process.platform !== "win32") expect(statSync(compressed).mode & 0o777).toBe(0o600);
 });
 
 // An unhandled rejection would end the member, and fails this test run.

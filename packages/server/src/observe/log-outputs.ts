@@ -123,9 +123,11 @@ async function deleteOld(current: string, rotation: Rotation, now: () => Date): 
   }
 }
 
-/** A file that cannot be compressed stays as it is. */
+/** Keeps the mode, which is stricter for an audit log. A file that cannot be compressed stays as it is. */
 async function compress(path: string): Promise<void> {
-  const target = createWriteStream(`${path}.gz`, { mode: MODE });
+  const source = await stat(path).catch(() => null);
+  if (source === null) return;
+  const target = createWriteStream(`${path}.gz`, { mode: source.mode & 0o777 });
   const redundant = await pipeline(createReadStream(path), createGzip(), target).then(
     () => path,
     () => `${path}.gz`,
