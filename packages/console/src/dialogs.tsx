@@ -30,10 +30,12 @@ export const useDialogEnd = (): (() => void) => useContext(End);
 
 export const reportSuccess = (text: string): void => success.set({ text });
 
+export const clearSuccess = (): void => success.set(null);
+
 /** Leaves nothing of one user to the next. */
 export function discardDialogs(): void {
   opened.set([]);
-  success.set(null);
+  clearSuccess();
 }
 
 /** They stay mounted while the user signs in again, so that they keep drafts and results. */
@@ -49,7 +51,7 @@ export function Dialogs() {
 export function Success() {
   const shown = useSignal(success);
   useEffect(() => {
-    const timer = setTimeout(() => success.set(null), SUCCESS_MS);
+    const timer = setTimeout(clearSuccess, SUCCESS_MS);
     return () => clearTimeout(timer);
   }, [shown]);
   return (

@@ -1,4 +1,4 @@
-import { discardDialogs, reportSuccess } from "./dialogs.tsx";
+import { clearSuccess, discardDialogs, reportSuccess } from "./dialogs.tsx";
 import { isSignInNeeded, latest } from "./live.ts";
 import { ACTION_MS, type Action, type Refusal } from "./protocol.ts";
 import { addressOf, go } from "./route.tsx";
@@ -7,6 +7,10 @@ import { addressOf, go } from "./route.tsx";
 const RESPONSE_MS = ACTION_MS + 2_000;
 /** A sign-out needs no other member, so a longer wait means that the network is down. */
 const SIGN_OUT_MS = 5_000;
+
+/** All tabs share one sign-in. The others hide their drafts, and keep them for the same user. */
+const signOuts = new BroadcastChannel("sign-out");
+signOuts.addEventListener("message", showSignedOut);
 
 /** @throws Error with a message for the user */
 async function send(
@@ -42,7 +46,13 @@ async function reasonOf(answer: Response): Promise<string | undefined> {
 /** @param done the message if it succeeds */
 export async function act(action: Action, done: string): Promise<void> {
   const user = latest.get()?.viewer.user;
-  await send("POST", "act", action);
+  // The confirmation of another action would be taken for the result of this one.
+  clearSuccess();
+  try {
+    await send("POST", "act", action);
+  } finally {
+    clearSuccess();
+  }
   if (latest.get()?.viewer.user === user) reportSuccess(done);
 }
 
@@ -54,8 +64,14 @@ export async function signIn(name: string, password: string): Promise<void> {
 
 export async function signOut(): Promise<void> {
   await send("DELETE", "session", {}, SIGN_OUT_MS);
-  isSignInNeeded.set(true);
+  signOuts.postMessage(null);
+  showSignedOut();
   forgetUser();
+}
+
+function showSignedOut(): void {
+  isSignInNeeded.set(true);
+  clearSuccess();
   // The address names a key or a lock.
   go(addressOf(""), true);
 }

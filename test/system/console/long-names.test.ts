@@ -59,7 +59,10 @@ describe(`the console with long text${missingOf([chromium])}`, SUITE, () => {
       await page.locator("td .pid").first().waitFor();
       await expect.poll(() => page.getByRole("cell", { name: "…", exact: true }).count()).toBe(0);
       await takeScreenshots(page, `pods-${index}`);
-      expect(await hiddenParts(page), path).toEqual([]);
+      for (const width of [1024, 1280]) {
+        await page.setViewportSize({ width, height: 800 });
+        expect(await hiddenParts(page), `${path} at ${width} px`).toEqual([]);
+      }
       if (!path.startsWith("elections")) continue;
       await page.getByRole("cell", { name: String(term.fence), exact: true }).waitFor();
     }

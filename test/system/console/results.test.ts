@@ -2,7 +2,7 @@
 // @module-tag needs/processes
 
 import { type Client, connect } from "@conclave/client";
-import type { Page } from "playwright-core";
+import type { Page, Route } from "playwright-core";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { chromium, missingOf } from "../../support/tools.ts";
@@ -115,6 +115,44 @@ describe(`the console shows results and keeps drafts${missingOf([chromium])}`, S
     await signIn(page, "viewer");
     await page.getByText("Version 2").waitFor();
     expect(await page.locator("dialog").count()).toBe(0);
+  });
+
+  test("a sign-out in another tab leaves no name in this one", async () => {
+    const { url, client } = await startMember({ bcryptCost: 4 });
+    await client.kv.put("shop/motd", "one");
+    await addUsers(client);
+    const page = await openPage(browser(), keyPage(url, "shop/motd"));
+    await signIn(page, "shop");
+    await button(page, "Edit").click();
+    await draftOf(page).fill("mine");
+    await button(await openPage(browser(), `${url}/ui/`), "Sign out").click();
+    await expect.poll(() => page.title()).toBe("Sign in – Conclave");
+    await expect.poll(() => page.url()).toBe(`${url}/ui/`);
+    expect(await page.content()).not.toContain("motd");
+    await signIn(page, "shop");
+    expect(await draftOf(page).inputValue()).toBe("mine");
+  });
+
+  test("an earlier confirmation is not shown for a save that is pending or has failed", async () => {
+    const { url, client } = await startMember();
+    await client.kv.put("k", "one");
+    const page = await openPage(browser(), keyPage(url, "k"));
+    const save = async (text: string): Promise<void> => {
+      await button(page, "Edit").click();
+      await draftOf(page).fill(text);
+      await button(page, "Save").click();
+    };
+    await save("two");
+    await success(page).waitFor();
+    const held = Promise.withResolvers<Route>();
+    await page.route("**/ui/api/act", held.resolve);
+    await save("three");
+    const request = await held.promise;
+    await button(page, "Close").waitFor();
+    expect(await page.locator(".success").textContent()).toBe("");
+    await request.abort();
+    await failure(page).waitFor();
+    expect(await page.locator(".success").textContent()).toBe("");
   });
 
   test("a save times out while the member hangs, and a dismissed one returns with its refusal", async () => {
