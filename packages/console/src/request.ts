@@ -11,6 +11,7 @@ const SIGN_OUT_MS = 5_000;
 /** All tabs share one sign-in. The others hide their drafts, and keep them for the same user. */
 const signOuts = new BroadcastChannel("sign-out");
 signOuts.addEventListener("message", showSignedOut);
+addEventListener("pagehide", () => signOuts.close());
 
 /** @throws Error with a message for the user */
 async function send(
