@@ -157,7 +157,7 @@ test("a job whose write meets a full index waits for space, and shards still get
   await runShards();
 
   await client.kv.deleteAll("seen/");
-  await expect.poll(() => client.kv.count("result"), SOON).toBe(1);
+  await expect.poll(() => client.kv.count({ key: "result" }), SOON).toBe(1);
 });
 
 test("a burst of plain writes leaves the reserve to coordination", async () => {
