@@ -7,6 +7,8 @@ import { expect, test } from "vitest";
 import { readSettings } from "../cli/read-settings.ts";
 import { temporaryDirectory } from "../storage/testing/directory-run.ts";
 import type { ReadSettings } from "./command-line.ts";
+import { flags } from "./flags.ts";
+import { CRITICAL_SETTINGS } from "./ignored-settings.ts";
 
 interface Given {
   readonly args?: readonly string[];
@@ -80,4 +82,12 @@ test.each([true, false])("ETCD_TRUST_NETWORK=%s applies beside a file", async (t
     env: { ETCD_TRUST_NETWORK: `${trustNetwork}` },
   });
   expect(settings).toMatchObject({ options: { trustNetwork }, problems: [], warnings: [] });
+});
+
+test("every flag whose name suggests TLS or a file of credentials is critical", () => {
+  const words = ["cert", "tls", "cipher", "-file"];
+  const names = flags.map(({ name }) => name);
+  const suggestive = names.filter((name) => words.some((word) => name.includes(word)));
+  expect(suggestive).toContain("peer-key-file");
+  expect(CRITICAL_SETTINGS).toEqual(expect.arrayContaining(suggestive));
 });

@@ -10,6 +10,8 @@ import { createRun, StoredRun } from "./stored-run.ts";
 
 /** Unfinished runs of one schedule. Count. Later moments wait. */
 const OPEN_MAX = 100;
+/** The time between two checks whether one of them has finished, ms. */
+const ROOM_CHECK_MS = 1_000;
 /** A run that is this late counts as missed, ms. Timers, restarts and clock skew cause smaller delays. */
 const LATE_MS = 60_000;
 /** The longest time between two checks of the wall clock, which may have been set, ms. */
@@ -20,6 +22,14 @@ const DEFINITION_CHECK_MS = { min: 1_000, max: 60_000 };
 const AHEAD_MS = 60_000;
 /** Records deleted in one transaction. Count. */
 const PRUNED_MAX = 20;
+
+/** What the caller of {@link Planner.advance} does before it calls again. */
+export type PlannerStep =
+  /** This process has recorded the run of that moment, and should start it. */
+  | { readonly kind: "start"; readonly moment: string }
+  | { readonly kind: "wait"; readonly delayMs: number };
+
+const NO_WAIT: PlannerStep = { kind: "wait", delayMs: 0 };
 
 /** The records of runs include their results, so a page of them can be large. */
 class HistoryReads extends PatientReads {}
@@ -80,28 +90,28 @@ export class Planner<Result> {
     }
   }
 
-  /**
-   * Records the next run that is due, if `openCount` unfinished runs leave room for it.
-   * @returns its moment if this process recorded it and should start it; else the delay until the next call, ms
-   */
-  async advance(openCount: number, signal: AbortSignal): Promise<string | number> {
-    const { times, missed } = this.#schedule;
+  /** Records the next run that is due, if `openCount` unfinished runs leave room for it. */
+  async advance(openCount: number, signal: AbortSignal): Promise<PlannerStep> {
     let cursor = this.#cursor ?? (await this.register(signal));
     const now = this.#now();
-    // A clock that was set back passes moments again. Their records prevent a second run.
-    if (now < cursor) cursor = this.#cursor = now;
-    const due = missed === "all" ? times.after(cursor) : times.latest(now);
-    if (due === null || due > now || due <= cursor) {
-      const checkInMs = this.#checkMs - this.#context.runtime.clock.nowMs();
-      if (checkInMs <= 0) await this.#restoreDefinition(now, signal);
-      const dueInMs = Number(times.after(now) ?? Infinity) - now.getTime();
-      return Math.max(0, Math.min(CLOCK_CHECK_MS, checkInMs, dueInMs));
+    if (now < cursor) {
+      // A clock that was set back passes moments again. Their records prevent a second run.
+      cursor = now;
+      this.#cursor = now;
     }
-    if (openCount >= OPEN_MAX) return 1_000;
-    if (due > (await this.#checkedNow(signal))) return 0;
+    const due = this.#dueMoment(cursor, now);
+    if (due === null) {
+      const checkInMs = this.#checkMs - this.#context.runtime.clock.nowMs();
+      if (checkInMs > 0) return { kind: "wait", delayMs: this.#idleMs(now, checkInMs) };
+      await this.#restoreDefinition(now, signal);
+      return NO_WAIT;
+    }
+    if (openCount >= OPEN_MAX) return { kind: "wait", delayMs: ROOM_CHECK_MS };
+    // The check against the members' clocks may set this clock back.
+    if (due > (await this.#checkedNow(signal))) return NO_WAIT;
     const shouldStart = !this.#isTooLate(due) && (await this.#record(due, signal));
     this.#cursor = due;
-    return shouldStart ? due.toISOString() : 0;
+    return shouldStart ? { kind: "start", moment: due.toISOString() } : NO_WAIT;
   }
 
   /** Deletes the oldest records beyond the history, and raises the floor to them. */
@@ -139,6 +149,21 @@ export class Planner<Result> {
   async maybeSkipLate(moment: string, signal: AbortSignal): Promise<boolean> {
     const isLate = this.#isTooLate(new Date(moment));
     return isLate && (await this.#maybeSkip(moment, "no process was available in time", signal));
+  }
+
+  /** Of the moments after `cursor` and up to `now`, the first if all missed runs are made up, and otherwise the last. */
+  #dueMoment(cursor: Date, now: Date): Date | null {
+    const { times, missed } = this.#schedule;
+    const moment = missed === "all" ? times.after(cursor) : times.latest(now);
+    if (moment === null) return null;
+    return cursor < moment && moment <= now ? moment : null;
+  }
+
+  /** The time until the next moment, or until an earlier check of the definition or the wall clock. */
+  #idleMs(now: Date, checkInMs: number): number {
+    const next = this.#schedule.times.after(now);
+    const dueInMs = next === null ? Number.POSITIVE_INFINITY : next.getTime() - now.getTime();
+    return Math.max(0, Math.min(dueInMs, checkInMs, CLOCK_CHECK_MS));
   }
 
   /** Since when a stored definition applies, if it has this process's pattern. */

@@ -120,8 +120,8 @@ export class Runner<Result> {
   /** @returns the time until the next run is due, if none is due now */
   async #recordDueRun(): Promise<NextStep> {
     const next = await this.#planner.advance(this.#lanes.openCount, this.#stopped);
-    if (typeof next === "number") return next;
-    this.#lanes.onRecorded(next);
+    if (next.kind === "wait") return next.delayMs;
+    this.#lanes.onRecorded(next.moment);
     return 0;
   }
 

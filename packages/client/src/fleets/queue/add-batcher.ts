@@ -50,6 +50,9 @@ interface Tail {
 
 const NO_TAIL: Tail = { page: 0, modRevision: 0 };
 
+/** What a failed transaction has read, by the key of each of its conditions. */
+type ConflictReads = ReadonlyMap<string, unknown>;
+
 /** Writes jobs to their lanes or to the delayed set, many in one transaction. */
 export class AddBatcher {
   readonly #context: ClientContext;
@@ -124,15 +127,16 @@ export class AddBatcher {
     const { runtime } = this.#context;
     const conditions: Comparison[] = [];
     const writes: Op<unknown>[] = [];
-    const otherwise: Op<unknown>[] = [op.getAll(this.#keys.upTo("expiry", wallNowMs(runtime)))];
+    // A failed transaction does not say which condition was false, so it reads the key of each.
+    const reads = new Map<string, Op<unknown>>();
     const change = { ...NO_JOBS };
     const lanes = [...new Set(batch.flatMap(({ item: { lane } }) => lane ?? []))];
     const newPages = new Map<number, number>();
     for (const lane of lanes) {
       const tail = this.#tails.get(lane) ?? NO_TAIL;
-      const key = this.#keys.of(`tail/${lane}`);
+      const key = this.#tailKeyOf(lane);
       conditions.push(compare({ key }).modRevision.eq(tail.modRevision));
-      otherwise.push(op.get(key));
+      reads.set(key, op.get(key));
       // Each job ends the page with the same small probability, so no writer has to count the page.
       const endsPage = nextChance(runtime.prng, batch.length / PAGE_JOBS);
       if (!endsPage && tail.modRevision !== 0) continue;
@@ -145,11 +149,11 @@ export class AddBatcher {
       if (newId !== undefined) {
         const key = this.#keys.id(newId);
         conditions.push(compare({ key }).modRevision.eq(deadSince));
-        otherwise.push(op.get(key));
+        reads.set(key, op.get(key));
       }
       if (from !== undefined) {
         conditions.push(compare({ key: from.key }).exists());
-        otherwise.push(op.getAll({ key: from.key }, { countOnly: true }));
+        reads.set(from.key, op.getAll({ key: from.key }, { countOnly: true }));
         writes.push(op.delete(from.key));
         if (from.counted !== null) change[from.counted] -= 1;
       }
@@ -157,14 +161,19 @@ export class AddBatcher {
       writes.push(...putJob(this.#keys, this.#keyOf(item), job));
     }
     const purpose = batch.every(({ item }) => item.from !== undefined) ? "finishing" : undefined;
+    const readExpired = op.getAll(this.#keys.upTo("expiry", wallNowMs(runtime)));
+    const otherwise = [readExpired, ...reads.values()];
     const txn = { conditions, writes, otherwise, change, purpose, needsCounter: true } as const;
     const result = await this.#ledger.commit(txn, signal);
     if (!result.succeeded) {
-      const [{ items }, ...reads] = result.results as [RangeResult, ...unknown[]];
+      const [{ items }, ...results] = result.results as [RangeResult, ...unknown[]];
       const expired = await retry(runtime, { signal }, () =>
         expireIds(this.#context, this.#keys, items, signal),
       );
-      return expired ? batch : this.#onConflict(batch, lanes, reads);
+      if (expired) return batch;
+      const found = new Map(reads.keys().map((key, index) => [key, results[index]]));
+      this.#updateTails(lanes, found);
+      return this.#settleRefused(batch, found);
     }
     const modRevision = result.revision;
     for (const [lane, page] of newPages) this.#tails.set(lane, { page, modRevision });
@@ -172,23 +181,25 @@ export class AddBatcher {
     return [];
   }
 
-  /** Updates the tails, settles the entries that cannot be placed, and returns the others. */
-  #onConflict(batch: Batch, lanes: readonly number[], reads: readonly unknown[]): Batch {
-    let at = 0;
+  #updateTails(lanes: readonly number[], found: ConflictReads): void {
     for (const lane of lanes) {
-      const pair = reads[at++] as KeyValue | null;
+      const pair = pairAt(found, this.#tailKeyOf(lane));
       const tail = pair && { page: Number(pair.text), modRevision: pair.modRevision };
       this.#tails.set(lane, tail ?? NO_TAIL);
     }
-    const nextExists = (): boolean => (reads[at++] as RangeResult).count > 0;
-    return batch.flatMap(({ item, settled }): Batch => {
-      const id = item.newId === undefined ? null : (reads[at++] as KeyValue | null);
+  }
+
+  /** Resolves the entries that cannot be placed with false. @returns the others */
+  #settleRefused(batch: Batch, found: ConflictReads): Batch {
+    const remaining: Entry<Placement, boolean>[] = [];
+    for (const { item, settled } of batch) {
+      const id = item.newId === undefined ? null : pairAt(found, this.#keys.id(item.newId));
       const isTaken = id !== null && !this.#mayTakeId(item, id.text);
-      const isGone = item.from !== undefined && !nextExists();
-      if (!isTaken && !isGone) return [{ item: { ...item, deadSince: id?.modRevision }, settled }];
-      settled.resolve(false);
-      return [];
-    });
+      const isGone = item.from !== undefined && !existsAt(found, item.from.key);
+      if (isTaken || isGone) settled.resolve(false);
+      else remaining.push({ item: { ...item, deadSince: id?.modRevision }, settled });
+    }
+    return remaining;
   }
 
   /**
@@ -201,10 +212,24 @@ export class AddBatcher {
     return location.startsWith("dead/");
   }
 
+  #tailKeyOf(lane: number): string {
+    return this.#keys.of(`tail/${lane}`);
+  }
+
   #keyOf({ job: { uid, header }, lane }: Placement): string {
     if (lane === null) return this.#keys.at("later", header.due ?? 0, uid);
     return this.#keys.page(lane, this.#tails.get(lane)?.page ?? 0) + uid;
   }
+}
+
+/** Requires: the key was read with `op.get`. */
+function pairAt(found: ConflictReads, key: string): KeyValue | null {
+  return found.get(key) as KeyValue | null;
+}
+
+/** Requires: the key was only counted, which avoids reading a job's payload. */
+function existsAt(found: ConflictReads, key: string): boolean {
+  return (found.get(key) as RangeResult).count > 0;
 }
 
 /** Shifts the due time of a new job, which was computed with the local clock, by that clock's correction. */

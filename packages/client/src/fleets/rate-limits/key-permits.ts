@@ -23,6 +23,8 @@ export const WAITING_MAX = 10_000;
 
 /** The largest fraction of the rate that a process reserves in advance. */
 const AHEAD_PART = 1 / 10;
+/** The largest fraction of the free permits that it reserves, so that scarce ones are left for other processes. */
+const SPARE_PART = 1 / 4;
 /** Permits must be used soon after the request: reserved ones within this fraction of `per`, any within a few round trips. */
 const USE_PART = 1 / 10;
 const USE_ROUND_TRIPS = 2;
@@ -62,6 +64,14 @@ interface Shortage {
   readonly free: number;
   /** In the order in which they become free. */
   readonly returns: readonly CountedPermits[];
+}
+
+/** How far the free permits serve the waiting callers. */
+interface Demand {
+  /** The permits of the callers that can be served. Count. */
+  readonly served: number;
+  /** Whether some caller cannot be served. */
+  readonly isShort: boolean;
 }
 
 /** Permits that this process took. */
@@ -223,35 +233,28 @@ export class KeyPermits {
     return { allowed: false, remaining, retryAfter: Math.ceil(Math.max(1, freeAtMs - nowMs)) };
   }
 
+  /** Takes permits from the store for the waiting callers, and records a shortage if some get none. */
   async #ask(): Promise<void> {
     await Promise.resolve(); // Callers in the same tick share the request.
-    const { rate, perMs, isExact } = this.#shared;
+    const { rate, perMs } = this.#shared;
     this.#plan();
     const checkDeadline = this.#deadline();
     for (let isFresh = false; ; checkDeadline()) {
       const nowMs = this.#now();
       const counted = this.#counted(nowMs);
       const free = Math.max(0, rate - countOf(counted));
-      let wanted = 0;
-      let isShort = false;
-      for (const { count } of this.#waiting) {
-        if (wanted + count <= free) wanted += count;
-        else isShort = true;
-      }
-      const spare = Math.floor((free - wanted) / 4); // Scarce permits are left for all processes.
-      const ahead = Math.min(this.#ahead, Math.floor(rate * AHEAD_PART), spare);
-      const count = wanted + (isExact || isShort ? 0 : Math.max(0, ahead));
-      const useMs = this.#useMs(count > wanted);
+      const { served, isShort } = demandOf(this.#waiting, free);
+      // An outdated copy must not refuse a caller: other processes may have returned permits.
       if (isShort && !isFresh) {
         await this.#read();
         isFresh = true;
         continue;
       }
+      const reserved = isShort ? 0 : this.#countToReserve(free - served);
+      const useMs = this.#useMs(reserved > 0);
       if (await this.#learnAges()) continue;
-      const returns = [...counted].sort((a, b) => a.endMs - b.endMs);
-      const validMs = Math.max(useMs, Math.min(FULL_MS_MAX, perMs * USE_PART));
-      const untilMs = Math.min(returns[0]?.endMs ?? nowMs, nowMs + validMs);
-      this.#full = isShort ? { untilMs, free: free - count, returns } : null;
+      this.#full = isShort ? this.#shortageOf(counted, free - served, nowMs, useMs) : null;
+      const count = served + reserved;
       if (count <= 0) return;
       const nonce = drawNonce(this.#shared.context.runtime.prng);
       const endMs = nowMs + useMs + perMs;
@@ -259,6 +262,30 @@ export class KeyPermits {
       if (await this.#write([...counted, taken], checkDeadline)) return;
       isFresh = true; // A failed write returns the current value.
     }
+  }
+
+  /**
+   * How many permits to take in advance, so that later callers need no request.
+   * @param spare the permits that remain free after the waiting callers are served
+   */
+  #countToReserve(spare: number): number {
+    const { rate, isExact } = this.#shared;
+    if (isExact) return 0;
+    const countMax = Math.floor(Math.min(rate * AHEAD_PART, spare * SPARE_PART));
+    return Math.max(0, Math.min(this.#ahead, countMax));
+  }
+
+  /** Lets this process refuse callers without a request, at most until the first permits become free. */
+  #shortageOf(
+    counted: readonly CountedPermits[],
+    free: number,
+    nowMs: number,
+    useMs: number,
+  ): Shortage {
+    const returns = counted.toSorted((a, b) => a.endMs - b.endMs);
+    const firstReturnMs = returns[0]?.endMs ?? nowMs;
+    const validMs = Math.max(useMs, Math.min(FULL_MS_MAX, this.#shared.perMs * USE_PART));
+    return { untilMs: Math.min(firstReturnMs, nowMs + validMs), free, returns };
   }
 
   /** Doubles the reservation if the last one ran out early, and otherwise reduces it to what was used. */
@@ -397,6 +424,17 @@ export class KeyPermits {
     times.note(revision, sentAtMs, this.#now());
     this.#see(pair);
   }
+}
+
+/** Serves the callers in order, and skips those that ask for more than is left. */
+function demandOf(callers: Iterable<{ readonly count: number }>, free: number): Demand {
+  let served = 0;
+  let isShort = false;
+  for (const { count } of callers) {
+    if (served + count <= free) served += count;
+    else isShort = true;
+  }
+  return { served, isShort };
 }
 
 function ownOf({ nonce, count, useMs }: TakenPermits, sentAtMs: number): Own {

@@ -12,7 +12,7 @@ import { probeIfDue } from "./probing.ts";
 import { HUNG, hasHungMember } from "./proxy.ts";
 import { replaceSilentConnections } from "./replacing.ts";
 import { rerouteCallsOfPreviousLeader } from "./rerouting.ts";
-import { onTickFired, patienceMsOf, TICK_MS, tickWithin } from "./ticks.ts";
+import { onTickFired, TICK_MS, tickWithin, toleratedDelayMsOf } from "./ticks.ts";
 import { isWatched, type WatchedCall } from "./watched-call.ts";
 
 export function onCalled(s: Step, call: WatchedCall): void {
@@ -56,7 +56,7 @@ function takeProbesFrom(table: MemberTable, failover: Failover): void {
 
 function tickDelayMsFor(table: MemberTable, call: WatchedCall): number {
   // In a fleet, frequent ticks for renewals would saturate the processes that wait.
-  if (!call.isUnary) return Math.max(TICK_MS, patienceMsOf(table) / 2);
+  if (!call.isUnary) return Math.max(TICK_MS, toleratedDelayMsOf(table) / 2);
   // A proxy with a hung member loses many calls, so each is noticed sooner.
   return table.paths.some(hasHungMember) ? HUNG.tickMs : TICK_MS;
 }

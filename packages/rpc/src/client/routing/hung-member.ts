@@ -13,7 +13,7 @@ import {
   setHealth,
 } from "./path.ts";
 import { NOT_RESPONDING, rerouteCalls, strandCalls, uploadTicks } from "./rerouting.ts";
-import { lateCalls, patienceMsOf, TICK_MS, tickWithin } from "./ticks.ts";
+import { lateCalls, TICK_MS, tickWithin, toleratedDelayMsOf } from "./ticks.ts";
 
 /** Lost rounds after which a path is unresponsive. One or two can be a short pause. Count. */
 const ROUNDS = 3;
@@ -28,19 +28,19 @@ export function closeInquiry({ state }: ConnectedPath): void {
 }
 
 /**
- * Whether the other paths must be probed for a comparison. A routine probe gets the patience that
- * busy members need, but a late call cannot wait for that.
+ * Whether the other paths must be probed for a comparison. A busy member may delay a routine
+ * probe, but not while a call is late.
  */
 export function isOverdue(s: Step, path: ConnectedPath): boolean {
   const { inquiry } = path.state;
   if (inquiry === null) return false;
-  return s.nowMs >= inquiry.sinceMs + patienceMsOf(s.table) || lateCalls(s, path).length > 0;
+  return s.nowMs >= inquiry.sinceMs + toleratedDelayMsOf(s.table) || lateCalls(s, path).length > 0;
 }
 
 /** Requests a tick for the time at which the path's inquiry is overdue, or for its next round. */
 export function tickForInquiry(s: Step, { state: { inquiry } }: ConnectedPath): void {
   if (inquiry === null) return;
-  tickWithin(s, Math.max(TICK_MS, inquiry.sinceMs + patienceMsOf(s.table) - s.nowMs));
+  tickWithin(s, Math.max(TICK_MS, inquiry.sinceMs + toleratedDelayMsOf(s.table) - s.nowMs));
 }
 
 /**

@@ -21,7 +21,7 @@ import {
 import { maybeProbe } from "./probing.ts";
 import { mayBeBalanced } from "./proxy.ts";
 import { leaveConnection, uploadTicks } from "./rerouting.ts";
-import { patienceMsOf, TICK_MS, tickWithin } from "./ticks.ts";
+import { TICK_MS, tickWithin, toleratedDelayMsOf } from "./ticks.ts";
 import { NEVER } from "./time.ts";
 import { type WatchedCall, waitedMsOf } from "./watched-call.ts";
 
@@ -45,7 +45,7 @@ export function replaceSilentConnections(
   // An unresponsive path needs no new connection while calls can use another path.
   const responsive = connected.filter(isResponsive);
   const inUse = responsive.length > 0 ? responsive : connected;
-  const sinceMs = s.nowMs - SILENT_MS - patienceMsOf(s.table);
+  const sinceMs = s.nowMs - SILENT_MS - toleratedDelayMsOf(s.table);
   const calls = [...inUse.flatMap(({ link }) => link.calls), ...waiting];
   if (!calls.some((call) => waitedMsOf(call, sinceMs) >= 0)) return;
   for (const path of inUse) {

@@ -10,15 +10,17 @@ import { type WatchedCall, waitedMsOf } from "./watched-call.ts";
 
 /** Time between two ticks while a response is outstanding. ms */
 export const TICK_MS = 150;
+/** The tolerated delay, as a fraction of the time that busy members add to the probe interval. */
+const TOLERATED_DELAY_PART = 1 / 4;
 /**
- * The most patience with a single endpoint. Only a new connection leaves a hung member there, and
- * it must do so before a default session ends. ms
+ * Limits the tolerated delay of a client that has only one endpoint. That client can escape a hung
+ * member only by opening a new connection, and must do so before a default session is lost. ms
  */
-const SINGLE_PATIENCE_MAX_MS = 600;
+const SINGLE_ENDPOINT_DELAY_MS_MAX = 600;
 
 /** Requests a tick, unless one with at most this delay has been requested. */
 export function tickWithin({ table, actions }: Step, delayMs: number): void {
-  // Without probes, a tick could find out nothing.
+  // A tick is only useful on a channel that can send probes.
   if (table.failover === null || table.tickDelayMs <= delayMs) return;
   table.tickDelayMs = delayMs;
   actions.push({ kind: "tickAfter", delayMs });
@@ -29,16 +31,23 @@ export function onTickFired({ table }: Step): void {
 }
 
 /**
- * How long a renewal or a routine probe may take. It is 0 unless the members are busy, because they
- * then answer these in batches. ms
+ * How long the response to a renewal or a routine probe may take before it counts as late. Busy
+ * members answer these in batches, so their delay does not mean that they hang. 0 if the members
+ * are not busy. ms
  */
-export function patienceMsOf({ intervalMs, paths }: MemberTable): number {
-  const patienceMs = (intervalMs - INTERVAL_MS.min) / 4;
-  return paths.length === 1 ? Math.min(patienceMs, SINGLE_PATIENCE_MAX_MS) : patienceMs;
+export function toleratedDelayMsOf({ intervalMs, paths }: MemberTable): number {
+  const addedIntervalMs = intervalMs - INTERVAL_MS.min;
+  const delayMs = addedIntervalMs * TOLERATED_DELAY_PART;
+  return paths.length === 1 ? Math.min(delayMs, SINGLE_ENDPOINT_DELAY_MS_MAX) : delayMs;
 }
 
-/** A unary call is late once an earlier tick has seen it wait. A stream also gets the patience. */
-export function lateCalls({ table, nowMs }: Step, { link }: Path): WatchedCall[] {
-  const patienceMs = patienceMsOf(table);
-  return link.calls.filter((call) => waitedMsOf(call, nowMs) >= (call.isUnary ? 0 : patienceMs));
+export function lateCalls(s: Step, { link }: Path): WatchedCall[] {
+  return link.calls.filter((call) => isLate(s, call));
+}
+
+/** The wait counts from the first tick that found the response outstanding. */
+function isLate({ table, nowMs }: Step, call: WatchedCall): boolean {
+  // Renewals are sent on streams. No delay is tolerated for a unary call.
+  const toleratedMs = call.isUnary ? 0 : toleratedDelayMsOf(table);
+  return waitedMsOf(call, nowMs) >= toleratedMs;
 }
