@@ -92,14 +92,18 @@ export class Election {
    * Runs `body` whenever this client leads. After a term ends it campaigns again, but never before the previous body has
    * ended. Pass `term.signal` to the work: it aborts when the leadership is about to be lost.
    *
-   * A body that returns resigns, and the client queues behind the other candidates, at most ten times a second.
+   * A body that returns resigns, and the client queues behind the other candidates, at most ten times a second. So does a body that
+   * throws: its error becomes the process warning `CONCLAVE_LEAD`, unless {@link LeadOptions.onError} is set.
    *
-   * An outage ends at most the term, unless `onError` says otherwise. Once the client has been a candidate, a campaign that
-   * fails is retried with backoff; errors other than outages are reported as the process warning `CONCLAVE_LEAD`.
+   * An outage ends at most the term. A campaign that fails is retried with backoff, and errors other than outages are
+   * reported as the same warning.
    *
    * Resolves when `signal` aborts or the client is closed, after the body has ended.
-   * @throws what `body` threw, unless that only reports its aborted signal or `onError` chose to continue; ConclaveError if
-   *   the first campaign is refused (PERMISSION_DENIED, …), and CLOSED if the client was closed before the call
+   * @throws what `body` threw, if `onError` is `"throw"` and the error does not only report the aborted signal
+   * @throws TypeError if `body` returns without having waited for anything, because its work would continue without the term
+   * @throws ConclaveError TIMEOUT if `body` still runs 30 seconds after its term was lost, and another process leads;
+   *   FAILED_PRECONDITION for a conflict with a longer name, as in {@link campaign}; PERMISSION_DENIED or another refusal before
+   *   the client's first candidacy; CLOSED if the client was closed before the call
    *
    * @example
    * ```ts
