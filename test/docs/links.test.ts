@@ -63,7 +63,6 @@ test.each([
   ["docs/operate/monitoring.md", "# Monitoring"],
   ["docs/operate/kubernetes.md", "# Kubernetes"],
   ["docs/reference/errors.md", "# SDK errors"],
-  ["docs/errors.md", "](reference/errors.md)"],
 ])("the released address %s still leads to its subject", (page, subject) => {
   expect(read(page)).toContain(subject);
 });

@@ -65,7 +65,7 @@ test("every page of the manual is in the navigation", () => {
   expect(sidebarOf("/index.html").join()).not.toContain("/inside/");
   const listed = ["/index.html", "/docs/inside/architecture.html", "/api.html"].flatMap(sidebarOf);
   const manual = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".md") && file !== "errors.md") // only points to its new place
+    .filter((file) => file.endsWith(".md"))
     .map((file) => `/docs/${file.replace("README", "index").replace(/\.md$/, ".html")}`);
   expect(manual.length).toBeGreaterThan(40);
   expect(listed).toEqual(expect.arrayContaining([...manual, "/api.html"]));
