@@ -1,4 +1,4 @@
-/** `npm run bench`: runs the benchmarks, prints all figures, and writes the table of each complete section to its page. */
+/** `npm run bench`: runs the benchmarks, prints all figures, and writes the table of each complete section to the page. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -6,17 +6,16 @@ import { parseArgs } from "node:util";
 import { version } from "../../package.json";
 import { dayAndMachine, writeSection } from "../support/page-section.ts";
 import type { Section, SectionReport } from "./section.ts";
-import { mainSections, sections } from "./sections.ts";
+import { sections } from "./sections.ts";
 import { selectRows } from "./selection.ts";
 
-const MAIN_PAGE = fileURLToPath(new URL("../../docs/benchmarks.md", import.meta.url));
-const OTHER_PAGE = fileURLToPath(new URL("../bench/results.md", import.meta.url));
+const PAGE = fileURLToPath(new URL("../../docs/benchmarks.md", import.meta.url));
 const namesOf = (some: readonly Section[]) => some.map(({ name }) => name).join(", ");
 const USAGE = `Usage: npm run bench -- [SECTION | ROW | SECTION/ROW]... [options]
 
 Runs all benchmarks by default. Each complete section updates its part of
-docs/benchmarks.md or test/bench/results.md. The members and the SDK use the Node
-that runs this command. ETCD_BINARY selects another etcd.
+docs/benchmarks.md. The members and the SDK use the Node that runs this command.
+ETCD_BINARY selects another etcd.
 
 Options:
   --rounds N     runs for each system (default: 5)
@@ -78,11 +77,10 @@ for (const { section, rows, isWhole } of choices) {
 }
 
 function write(section: Section, { page, drawings }: SectionReport): void {
-  const path = mainSections.includes(section) ? MAIN_PAGE : OTHER_PAGE;
-  const charts = join(dirname(path), "benchmarks");
+  const charts = join(dirname(PAGE), "benchmarks");
   mkdirSync(charts, { recursive: true });
   for (const [file, svg] of drawings) writeFileSync(join(charts, file), svg);
   const remark = values.remark && ` (${values.remark})`;
   const measured = `Conclave ${version} on Node ${process.versions.node}. Measured on ${dayAndMachine()}${remark}.`;
-  writeSection(path, `bench ${section.name}`, `${page.trimEnd()}\n\n${measured}`);
+  writeSection(PAGE, `bench ${section.name}`, `${page.trimEnd()}\n\n${measured}`);
 }

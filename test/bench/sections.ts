@@ -49,19 +49,3 @@ export const sections: readonly Section[] = [
   barriersSection,
   discoverySection,
 ];
-
-/** The sections of docs/benchmarks.md. The others are written to test/bench/results.md. */
-export const mainSections: readonly Section[] = [
-  clusterSection,
-  overloadSection,
-  longReadsSection,
-  applicationSection,
-  takeoverSection,
-  transactionsSection,
-  barriersSection,
-  productionSection,
-  millionSection,
-  failOverSection,
-  burstSection,
-  fleetSection,
-];

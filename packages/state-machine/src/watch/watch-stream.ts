@@ -69,7 +69,7 @@ export const EVENT_FORMS = 8;
  * A subscription to a key range. A synced watcher receives each event as it is published. A lagging watcher has only a cursor, and its
  * missed events are read from the store later.
  *
- * There may be a million idle watchers. See docs/inside/decisions.md for the cost of each.
+ * There may be a million idle watchers, so every field adds to a member's memory.
  */
 export class Watcher implements KeyRange {
   readonly stream: WatcherStream;
