@@ -12,7 +12,7 @@ export type SpacePressure = "none" | "low" | "critical";
 /** Space under the quota is low, or critical, if history takes this many times as much as is free. */
 const LOW_FACTOR = 3;
 const CRITICAL_FACTOR = 15;
-/** Users with a limit are refused from here on. See docs/inside/thresholds.md. */
+/** From here on, a user's history counts against its storage limit, so its writes may be refused. */
 const CRITICAL_FACTOR_WITH_LIMITS = 7;
 /** The index is smaller than the quota, so writes take less time to use up the same part of it. */
 const CRITICAL_FACTOR_OF_INDEX = 7;
