@@ -19,9 +19,13 @@ const rejectedServer = (): RejoinableServer => ({
   [Symbol.asyncDispose]: async () => {},
 });
 
-test.concurrent.each(["new", "existing"] as const)(
-  "a rejected member that cannot join alternates with its own setting, here %s",
-  async (initialClusterState) => {
+test.concurrent.each([
+  { initialClusterState: "new", discoverySrv: undefined, next: "new" },
+  { initialClusterState: "existing", discoverySrv: undefined, next: "existing" },
+  { initialClusterState: "new", discoverySrv: "example.com", next: "existing" },
+] as const)(
+  "a rejected member that cannot join next tries $next, if its state is $initialClusterState and its domain $discoverySrv",
+  async ({ initialClusterState, discoverySrv, next }) => {
     const states: ServerOptions["initialClusterState"][] = [];
     const third = Promise.withResolvers<void>();
     const start = async (options: ServerOptions): Promise<RejoinableServer> => {
@@ -30,9 +34,9 @@ test.concurrent.each(["new", "existing"] as const)(
       if (states.length === 3) third.resolve();
       throw new Error("no leader answers");
     };
-    const options = { initialClusterState };
+    const options = { initialClusterState, discoverySrv };
     await using _ = await RejoiningServer.start(options, { kind: "memory" }, silentLogger, start);
     await third.promise;
-    expect(states).toEqual([initialClusterState, "existing", initialClusterState]);
+    expect(states).toEqual([initialClusterState, "existing", next]);
   },
 );

@@ -133,8 +133,10 @@ export class RejoiningServer implements RunningServer {
   async #restart(refused: MemberId): Promise<void> {
     const { signal } = this.#closing;
     // The members that rejected it may lose their data too, and then wait for it as a founder. So
-    // every second attempt is an ordinary start.
-    const states = ["existing", this.#options.initialClusterState] as const;
+    // every second attempt is an ordinary start. That is safe only while the founders include them,
+    // and DNS may omit a member that is down.
+    const { discoverySrv = "", initialClusterState: own } = this.#options;
+    const states = ["existing", discoverySrv === "" ? own : "existing"] as const;
     for (let attempt = 0; !signal.aborted; attempt += 1) {
       const initialClusterState = states[attempt % states.length];
       try {
