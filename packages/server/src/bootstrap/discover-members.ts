@@ -8,6 +8,8 @@ import type { Logger } from "../observe/logger.ts";
 /** How long a member waits for records that list it and another member. They may be created while it starts. */
 const DISCOVERY_TIMEOUT_MS = 60_000;
 const RETRY_MS = 500;
+/** See {@link membersInDns}. */
+const LOOKUP_TIMEOUT_MS = 2_000;
 const SETTING = "discoverySrv";
 
 /** The DNS queries that discovery uses. */
@@ -52,6 +54,19 @@ export async function discoverMembers(
     if (isFirst) logger.warn("waiting for DNS records of the members", { problem: found });
     await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
   }
+}
+
+/** Looks the members up once, for a member that has data. @returns none if that fails or is slow */
+export async function membersInDns(
+  config: ServerConfig & { readonly discovery: SrvDiscovery },
+  clock: Clock,
+  dns: Dns = systemDns,
+): Promise<readonly InitialMember[]> {
+  const late = Promise.withResolvers<null>();
+  const timer = clock.setTimer(LOOKUP_TIMEOUT_MS, () => late.resolve(null));
+  const found = await Promise.race([membersNow(config, dns).catch(() => null), late.promise]);
+  timer.cancel();
+  return found === null || typeof found === "string" ? [] : found;
 }
 
 async function membersNow(

@@ -15,11 +15,19 @@ test.each([
   { why: "it was restored beside one", peers: "b", clusterId: 2n, list: "abc", found: null },
   { why: "a peer was recovered too", peers: "c", clusterId: 1n, list: "c", found: "c" },
   { why: "a peer was restored alone", peers: "b", clusterId: 2n, list: "b", found: "b" },
+  { why: "only a learner is absent", peers: "bc", clusterId: 2n, list: "abcf", found: "b" },
+  { why: "a learner runs beside one", peers: "bf", clusterId: 2n, list: "abf", found: null },
 ])(
   "a recovered member finds $found in a second cluster if $why",
   ({ peers, clusterId, list, found }) => {
     const members = [...list].map(memberOf);
-    const running = [...peers].map((name) => ({ peer: memberOf(name), clusterId, members }));
-    expect(separateAmong(running, SELF)?.name ?? null).toBe(found);
+    const running = [...peers].map((name) => ({
+      peer: memberOf(name),
+      id: memberOf(name).id,
+      clusterId,
+      members,
+      learners: [0xfn],
+    }));
+    expect(separateAmong(running, [], SELF)?.name ?? null).toBe(found);
   },
 );

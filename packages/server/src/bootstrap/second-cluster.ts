@@ -4,22 +4,29 @@
  * So at its start, it asks these peers for their members.
  */
 
-import type { Raft } from "@conclave/raft";
+import type { MemberId, Raft } from "@conclave/raft";
 import type { ServerConfig } from "../config/options.ts";
 import type { ClusterDescription } from "../peer/peer-protocol.ts";
 import { DataDirectoryError } from "../storage/disk/errors.ts";
-import type { MemberProfile } from "../storage/member-profile.ts";
+import type { KnownMember, MemberProfile } from "../storage/member-profile.ts";
 import {
   type Peer,
   readPendingCheck,
   removePendingCheck,
   writePendingCheck,
 } from "../storage/peers-to-check.ts";
+import { type Dns, membersInDns } from "./discover-members.ts";
 import { describedBy, type JoinServices } from "./join-cluster.ts";
 
 /** A peer that answered with data. */
-interface RunningPeer extends Pick<ClusterDescription, "clusterId" | "members"> {
+interface RunningPeer extends Pick<ClusterDescription, "clusterId" | "members" | "learners"> {
   readonly peer: Peer;
+  readonly id: MemberId;
+}
+
+interface Services extends JoinServices {
+  /** Default: the system's resolver. */
+  readonly dns?: Dns;
 }
 
 type Plan =
@@ -37,10 +44,10 @@ type Plan =
 export class SecondClusterCheck {
   readonly #config: ServerConfig;
   readonly #self: MemberProfile;
-  readonly #services: JoinServices;
+  readonly #services: Services;
   #plan: Plan = { kind: "none" };
 
-  private constructor(config: ServerConfig, self: MemberProfile, services: JoinServices) {
+  private constructor(config: ServerConfig, self: MemberProfile, services: Services) {
     this.#config = config;
     this.#self = self;
     this.#services = services;
@@ -50,7 +57,7 @@ export class SecondClusterCheck {
   static async begin(
     config: ServerConfig,
     self: MemberProfile,
-    services: JoinServices,
+    services: Services,
   ): Promise<SecondClusterCheck> {
     const check = new SecondClusterCheck(config, self, services);
     if (config.storage.kind === "memory") return check;
@@ -60,19 +67,20 @@ export class SecondClusterCheck {
     if (pending.found !== null) throw recoveredBeside(pending.found, path);
     const isPending = ({ name, peerUrls }: Peer): boolean =>
       pending.peers.some((peer) => peer.name === name && `${peer.peerUrls}` === `${peerUrls}`);
-    const listed = check.#listedPeers.filter((peer) => !isPending(peer));
+    const listed = (await check.#listedPeers()).filter((peer) => !isPending(peer));
     await check.#begin({ kind: "recovered", path, peers: [...pending.peers, ...listed] });
     return check;
   }
 
   /** Checks any other start of a sole member. */
-  async beforeAnswering({ membership, isRecovering }: Raft): Promise<void> {
+  async beforeAnswering(raft: Pick<Raft, "membership" | "isRecovering">): Promise<void> {
+    const { membership, isRecovering } = raft;
     const { storage } = this.#config;
     const [first, second] = [...membership.voters, ...membership.learners];
     // A sole founder that has lost its log to damage does not know of the members added since.
     const isSole = first === this.#self.memberId && second === undefined && !isRecovering;
     if (!isSole || this.#plan.kind !== "none" || storage.kind === "memory") return;
-    await this.#begin({ kind: "sole", path: storage.path, peers: this.#listedPeers });
+    await this.#begin({ kind: "sole", path: storage.path, peers: await this.#listedPeers() });
   }
 
   /** Requires: this member answers its peers. */
@@ -81,9 +89,15 @@ export class SecondClusterCheck {
     if (this.#plan.kind === "recovered") await removePendingCheck(this.#plan.path);
   }
 
-  get #listedPeers(): readonly Peer[] {
+  async #listedPeers(): Promise<readonly Peer[]> {
+    const { discovery, initialMembers } = this.#config;
+    const { clock, dns } = this.#services;
+    const members =
+      discovery === null
+        ? initialMembers
+        : await membersInDns({ ...this.#config, discovery }, clock, dns);
     const ownNames = [this.#config.name, this.#self.name];
-    return this.#config.initialMembers
+    return members
       .filter(({ name }) => !ownNames.includes(name))
       .map(({ name, peerUrls }) => ({ name, peerUrls: peerUrls.map(({ text }) => text) }));
   }
@@ -96,40 +110,95 @@ export class SecondClusterCheck {
   async #ask(): Promise<void> {
     if (this.#plan.kind === "none") return;
     const { kind, path, peers } = this.#plan;
-    const found = separateAmong(await findRunning(peers, this.#services), this.#self);
+    const running = await findRunning(peers, this.#self, this.#services);
+    // Their cluster may have grown since the settings were written.
+    const further = await findRunning(
+      furtherMembers(running, peers, this.#self),
+      this.#self,
+      this.#services,
+    );
+    const found = separateAmong(running, further, this.#self);
     if (found === null) return;
-    if (kind === "sole") throw soleBeside(found, path);
+    if (kind === "sole") throw soleBeside(found, path, this.#config);
     await writePendingCheck(path, { peers, found });
     throw recoveredBeside(found, path);
   }
 }
 
-async function findRunning(peers: readonly Peer[], services: JoinServices): Promise<RunningPeer[]> {
+async function findRunning(
+  peers: readonly Peer[],
+  self: MemberProfile,
+  services: JoinServices,
+): Promise<RunningPeer[]> {
   const answers = peers.map(async (peer) => {
     const cluster = await describedBy(peer.peerUrls, services);
     // A peer without data lists no names.
-    const hasData = cluster?.members.some(({ name }) => name !== "" && name === peer.name);
-    return cluster !== null && hasData === true ? [{ peer, ...cluster }] : [];
+    const named = cluster?.members.filter(({ name }) => name !== "") ?? [];
+    // DNS gives only provisional names.
+    const responder =
+      named.find(({ name }) => name === peer.name) ??
+      named.find((member) => member.id !== self.memberId && sharesUrl(member, peer));
+    return cluster === null || responder === undefined
+      ? []
+      : [{ peer, id: responder.id, ...cluster }];
   });
   return (await Promise.all(answers)).flat();
 }
 
-/** The first peer whose cluster does not need this member. */
-export function separateAmong(running: readonly RunningPeer[], self: MemberProfile): Peer | null {
-  const separate = running.find(({ clusterId, members }) => {
-    const fellows = running.filter((other) => other.clusterId === clusterId);
-    const hasMajority = new Set(fellows.map(({ peer }) => peer.name)).size > members.length / 2;
+/** The voters that the running peers list, and that have not been asked. */
+function furtherMembers(
+  running: readonly RunningPeer[],
+  asked: readonly Peer[],
+  self: MemberProfile,
+): readonly Peer[] {
+  const further = running
+    .flatMap(votersOf)
+    .filter((voter) => !isSelf(voter, self) && !asked.some((peer) => sharesUrl(peer, voter)));
+  return [...new Map(further.map((voter) => [voter.id, voter])).values()];
+}
+
+/**
+ * The first peer whose cluster does not need this member.
+ * @param further running members that are not in the settings, and only count toward a majority
+ */
+export function separateAmong(
+  running: readonly RunningPeer[],
+  further: readonly RunningPeer[],
+  self: MemberProfile,
+): Peer | null {
+  const separate = running.find((cluster) => {
+    const fellows = [...running, ...further].filter(
+      ({ clusterId }) => clusterId === cluster.clusterId,
+    );
+    const voters = votersOf(cluster);
+    const present = voters.filter((voter) => fellows.some(({ id }) => id === voter.id));
     return (
-      hasMajority || !members.some(({ id, name }) => id === self.memberId || name === self.name)
+      present.length > voters.length / 2 || !cluster.members.some((member) => isSelf(member, self))
     );
   });
   return separate?.peer ?? null;
 }
 
-function soleBeside({ name, peerUrls }: Peer, path: string): Error {
+function votersOf({ members, learners = [] }: RunningPeer): readonly KnownMember[] {
+  return members.filter(({ id }) => !learners.includes(id));
+}
+
+function isSelf({ id, name }: KnownMember, self: MemberProfile): boolean {
+  return id === self.memberId || name === self.name;
+}
+
+function sharesUrl(one: Peer, other: Peer): boolean {
+  return one.peerUrls.some((url) => other.peerUrls.includes(url));
+}
+
+function soleBeside({ name, peerUrls }: Peer, path: string, { discovery }: ServerConfig): Error {
+  const [flag, remedy] =
+    discovery === null
+      ? ["--initial-cluster", "list only itself in --initial-cluster"]
+      : ["--discovery-srv", "remove --discovery-srv"];
   return new DataDirectoryError(
     "OTHER_CLUSTER",
-    `this member's data is that of a cluster of one, but ${name} at ${peerUrls.join()}, which --initial-cluster lists, is running as a separate cluster, so a lock could have two holders. To run this member alone with its data, list only itself in --initial-cluster. To have one cluster, choose whose data to keep; move the data directories of the others away (this one is ${path}), and add them with conclave member add`,
+    `this member's data is that of a cluster of one, but ${name} at ${peerUrls.join()}, which ${flag} lists, is running as a separate cluster, so a lock could have two holders. To run this member alone with its data, ${remedy}. To have one cluster, choose whose data to keep; move the data directories of the others away (this one is ${path}), and add them with conclave member add`,
   );
 }
 

@@ -2,9 +2,16 @@
 // @module-tag needs/processes
 // @module-tag ci
 
-import { readFile } from "node:fs/promises";
+import { cp, readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
+import { systemClock } from "@conclave/base";
+import type { MemberId } from "@conclave/raft";
 import { expect, test, vi } from "vitest";
+import type { Dns } from "../bootstrap/discover-members.ts";
+import { SecondClusterCheck } from "../bootstrap/second-cluster.ts";
+import { resolveServerConfig } from "../config/resolve.ts";
+import { silentLogger } from "../observe/logger.ts";
+import { peerDial } from "../peer/peer-channels.ts";
 import { withChecksum } from "../storage/disk/small-file.ts";
 import { clusterOf } from "../testing/restorable-cluster.ts";
 
@@ -98,4 +105,78 @@ test("of members that once ran alone, the second does not start until it lists o
   expect(await fence()).toBe(before + 1);
   await stop();
   await start([1]);
+});
+
+test("members that ran alone, crashed before they stored a state, and start together do not both serve", async () => {
+  const { pathOf, peerUrl, erase, start, stop, launch } = await clusterOf(2, {}, []);
+  for (const at of [0, 1]) {
+    await start([at], { initialCluster: `m${at}=${peerUrl(at)}` });
+    await cp(pathOf(at), `${pathOf(at)}.crashed`, { recursive: true });
+    await stop([at]);
+    await erase(at);
+    await rename(`${pathOf(at)}.crashed`, pathOf(at));
+  }
+  const starts = await Promise.allSettled([launch(0), launch(1)]);
+  const reasons = starts.map((each) => (each.status === "rejected" ? String(each.reason) : ""));
+  expect(reasons.join()).toContain("a separate cluster");
+});
+
+/** Runs the check of a sole member m2, with these settings and this resolver. */
+async function checkSole(
+  options: Parameters<typeof resolveServerConfig>[0],
+  dns?: Dns,
+): Promise<void> {
+  const config = resolveServerConfig({ name: "m2", ...options });
+  const self = { clusterId: 1n, memberId: 1n as MemberId, name: "m2", members: [] };
+  const services = {
+    dial: peerDial(null),
+    clock: systemClock(),
+    logger: silentLogger,
+    ...(dns && { dns }),
+  };
+  const check = await SecondClusterCheck.begin(config, self, services);
+  const membership = { voters: [self.memberId], learners: [] };
+  await check.beforeAnswering({ membership, isRecovering: false });
+}
+
+test("a sole member finds a majority among the members that it does not list, and ignores learners", async () => {
+  const { conclave, directory, clientUrl, peerUrl, stop } = await clusterOf(3);
+  const learner = [
+    "m3",
+    "--learner",
+    "--peer-urls",
+    `${peerUrl(2).replace("127.0.0.1", "localhost")}`,
+  ];
+  await conclave("--endpoints", clientUrl(0), "member", "add", ...learner);
+  await stop([2]);
+  const options = {
+    dataDirectory: directory,
+    initialCluster: `m0=${peerUrl(0)},m2=${peerUrl(2)}`,
+    listenPeerUrls: [peerUrl(2)],
+  };
+  await expect(checkSole(options)).rejects.toThrow(/m0 at http.* separate cluster/);
+  await stop([1]);
+  await checkSole(options);
+});
+
+test("a sole member asks the peers in DNS, and starts if the lookup fails", async () => {
+  const { directory, peerUrl, stop } = await clusterOf(3);
+  await stop([2]);
+  const options = {
+    dataDirectory: directory,
+    discoverySrv: "example.com",
+    listenPeerUrls: [peerUrl(2)],
+  };
+  const records = [0, 1, 2].map((at) => ({
+    name: "127.0.0.1",
+    port: Number(new URL(peerUrl(at)).port),
+  }));
+  const dns: Dns = {
+    members: async (service) => (service.includes("-ssl") ? [] : records),
+    addresses: async () => [],
+  };
+  await expect(checkSole(options, dns)).rejects.toThrow(
+    /separate cluster.* remove --discovery-srv/,
+  );
+  await checkSole(options, { ...dns, members: async () => [] });
 });

@@ -162,22 +162,26 @@ export interface ClusterDescription {
   readonly founders: readonly KnownMember[];
   /** The current members according to the responder. A name is empty until its member has started. */
   readonly members: readonly KnownMember[];
+  /** The members that do not vote. Absent if there are none, and from 2.0.0 and earlier. */
+  readonly learners?: readonly MemberId[];
 }
 
 interface DescriptionFields {
   readonly clusterId?: unknown;
   readonly founders?: unknown;
   readonly members?: unknown;
+  readonly learners?: unknown;
 }
 
 export function encodeClusterDescription(description: ClusterDescription): Uint8Array {
-  const { clusterId, founders, members } = description;
+  const { clusterId, founders, members, learners } = description;
   const listOf = (list: readonly KnownMember[]) =>
     list.map(({ id, name, peerUrls }) => ({ id: id.toString(16), name, peerUrls }));
   const fields = {
     clusterId: clusterId.toString(16),
     founders: listOf(founders),
     members: listOf(members),
+    learners: learners?.map((id) => id.toString(16)),
   };
   return Buffer.from(JSON.stringify(fields));
 }
@@ -191,11 +195,14 @@ export function decodeClusterDescription(bytes: Uint8Array): ClusterDescription 
     return null;
   }
   if (typeof fields !== "object" || fields === null) return null;
-  const { clusterId, ...lists }: DescriptionFields = { ...fields };
+  const { clusterId, learners, ...lists }: DescriptionFields = { ...fields };
   const founders = knownMembers(lists.founders);
   const members = knownMembers(lists.members);
   if (!isHexId(clusterId) || founders === null || members === null) return null;
-  return { clusterId: BigInt(`0x${clusterId}`), founders, members };
+  const description = { clusterId: BigInt(`0x${clusterId}`), founders, members };
+  if (learners === undefined) return description;
+  if (!Array.isArray(learners) || !learners.every(isHexId)) return null;
+  return { ...description, learners: learners.map((id) => BigInt(`0x${id}`)) };
 }
 
 const ID_BYTES = 8;

@@ -109,18 +109,22 @@ export class Membership implements ConsensusListener, StateListener {
     return members.size === 1 && members.has(this.#o.id);
   }
 
-  /** Describes the cluster to a joining process. */
+  /** Describes the cluster to a process that joins it, or looks for a second cluster. */
   describe(): ClusterDescription {
     const { clusterId, founders } = this.#o;
-    // A member without data knows the founders only from its settings.
+    const { lastIndex, membership } = this.#consensus.raft;
+    // A member without data knows the founders only from its settings. After a crash, all data may
+    // be in the log, which is applied only after the start.
+    const hasData = this.#machine.appliedIndex > 0 || lastIndex > 0;
     const isUnseen = (id: bigint): boolean =>
-      this.#machine.appliedIndex === 0 && founders.some((founder) => founder.id === id);
+      !hasData && founders.some((founder) => founder.id === id);
     const members = [...this.#machine.members()].map(([id, { name, peerUrls }]) => ({
       id,
       name: isUnseen(id) ? "" : name,
       peerUrls,
     }));
-    return { clusterId, founders, members };
+    const { learners } = membership;
+    return { clusterId, founders, members, ...(learners.length > 0 && { learners }) };
   }
 
   /** Handles a request to replace a member that lost its data. */
