@@ -122,7 +122,13 @@ describe.skipIf(missing !== "")(`docs/operate/from-etcd.md${missing}`, { timeout
       expect(kvs[0]?.value.toString()).toBe("hello");
 
       await witness.stop();
-      for (const line of rollBack!) await follow(line, member, place);
+      for (const line of rollBack!) {
+        await follow(line, member, place);
+        // It may be a mount point, which cannot be moved.
+        if (place.wal === "fast-disk") await type("[ -d $WAL ]", member, place);
+      }
+      // Without its log, etcd would silently begin a new one.
+      if (place.wal === "fast-disk") await type("[ ! -e $DATA/member/wal ]", member, place);
       const client = await connect(member.endpoint, WITNESS_OPTIONS);
       witness.resume(client);
       expect(await witness.check()).toEqual(["the lock"]);
