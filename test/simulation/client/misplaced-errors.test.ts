@@ -85,7 +85,7 @@ describe("isLeader", () => {
     });
   });
 
-  test("is true again once a transfer in doubt is known to have failed", async () => {
+  test("is true again once a transfer in doubt can no longer be applied", async () => {
     await inSimulation(async (sim) => {
       const client = sim.client({ session: { ttl: "1m" } });
       const election = client.election("e");
@@ -98,9 +98,11 @@ describe("isLeader", () => {
       await sim.sleep("1s");
       const { transport } = client.context;
       const call = transport.call.bind(transport);
-      // The write never arrives.
+      let arrive: (() => Promise<unknown>) | undefined;
       using _spy = vi.spyOn(transport, "call").mockImplementation(async (method, ...rest) => {
-        if (!method.path.endsWith("/Txn") || rest[1] === "read") return await call(method, ...rest);
+        const isWrite = method.path.endsWith("/Txn") && rest[1] !== "read";
+        if (!isWrite || arrive !== undefined) return await call(method, ...rest);
+        arrive = () => call(method, rest[0], rest[1], {});
         sim.partition(client, "all");
         await sim.sleep("1s");
         throw new ConclaveError("TIMEOUT", "unknown", "no response");
@@ -112,6 +114,7 @@ describe("isLeader", () => {
       sim.heal();
       await sim.sleep("15s");
       expect([election.isLeader, term.lost.aborted]).toEqual([true, false]);
+      expect(await arrive!()).toMatchObject({ succeeded: false });
     });
   });
 

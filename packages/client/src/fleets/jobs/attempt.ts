@@ -1,6 +1,7 @@
 /** One attempt of a job under its lock: the part that `once` and schedules share. */
 
 import type { ClientContext } from "../../etcd/context.ts";
+import { withPurpose } from "../../etcd/kv/compare.ts";
 import type { Op } from "../../etcd/kv/op.ts";
 import { AgreedClock } from "../../etcd/session/agreed-clock.ts";
 import { refuseLazy, unfinishedWorkError } from "../../lifecycle/lazy-results.ts";
@@ -169,7 +170,9 @@ export async function runAttempt<Result>(
   };
   const handBack = async (error: unknown, keepMs?: number): Promise<AttemptOutcome> => {
     const due = { ...started, state: "due", endedAt: now() } as const;
-    await run.replace(due, { signal, keepMs }).catch(() => {});
+    // As a guard, so that a full index accepts it, and a full store does not make it wait.
+    const guards = [withPurpose(lock.key, "finishing")];
+    await run.replace(due, { signal, keepMs, guards }).catch(() => {});
     return { kind: "interrupted", error };
   };
 

@@ -1,5 +1,5 @@
 import type { ClientContext } from "../../etcd/context.ts";
-import { compare } from "../../etcd/kv/compare.ts";
+import { compare, withPurpose } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../../etcd/kv/op.ts";
 import { Patience } from "../../etcd/transport/patience.ts";
@@ -40,7 +40,10 @@ export interface Claim {
  * exits during a job, the sweeper does not take that for a crash. Never rejects.
  */
 export async function rewriteClaim(context: ClientContext, { key, text }: Claim): Promise<void> {
-  const txn = context.txn().if(compare({ key }).exists()).then(op.put(key, text));
+  const txn = context
+    .txn()
+    .if(compare({ key }).exists(), withPurpose(key, "finishing"))
+    .then(op.put(key, text));
   await txn.commitAs("idempotent", {}).catch(() => {});
 }
 

@@ -8,7 +8,7 @@ import { type RunningJob, RunningJobs } from "../../lifecycle/running-jobs.ts";
 import type { Section } from "../../lifecycle/section.ts";
 import { ErrorReporter, type NextStep, supervise } from "../../lifecycle/supervisor.ts";
 import { failIfRefused, runAsSection } from "../../lifecycle/work-context.ts";
-import { JointSignal, onAbort } from "../../support/async/abort.ts";
+import { JointSignal, onAbort, pause } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import { warn } from "../../support/errors/warn.ts";
 import { runObserved } from "../../support/observe/diagnostics.ts";
@@ -56,9 +56,11 @@ const ORPHAN_ERRORS = {
 
 /**
  * A job can cause the shutdown that cuts it, as through an uncaught exception. So after this many
- * attempts that did not count, being cut counts as a crash. Count.
+ * attempts that did not count, being cut again counts as a crash. Count.
  */
 const SHUTDOWNS_MAX = 5;
+
+const SPACE_WAIT_MS = 1_000;
 
 /** Returns a job to the front of the queue, after an attempt that ended through no fault of its own. */
 function interrupted(error: string): AttemptResult {
@@ -96,6 +98,8 @@ export class WorkerLoop<T> {
   readonly #failures = new FailureLog();
   /** Jobs whose handler has not ended. */
   #running = 0;
+  /** A handler has met a full index since the last pause. */
+  #isShortOfSpace = false;
   #onSlotFree = (): void => {};
 
   constructor(queue: QueueParts<T>, handler: Handler<T>, options: ResolvedWorkOptions) {
@@ -170,6 +174,7 @@ export class WorkerLoop<T> {
     await using wakeUp = new WakeUpLock(this.#queue.context, this.#queue.keys);
     for (;;) {
       const slots = await this.#freeSlots();
+      if (this.#isShortOfSpace) await this.#waitForSpace(signal);
       await this.#gate.untilOpen(signal);
       if (signal.aborted) return "done";
       const claim = () =>
@@ -182,6 +187,12 @@ export class WorkerLoop<T> {
         this.#gate.open();
       }
     }
+  }
+
+  /** The next jobs would probably fail too, and their retries take more of the index than they do. */
+  async #waitForSpace(signal: AbortSignal): Promise<void> {
+    await pause(this.#queue.context.runtime.clock, SPACE_WAIT_MS, signal).catch(() => {});
+    this.#isShortOfSpace = false;
   }
 
   async #freeSlots(): Promise<number> {
@@ -279,9 +290,8 @@ export class WorkerLoop<T> {
       return interrupted(error);
     this.#warnOfFailure(thrown);
     if (!isFinal && this.#options.retries > 0 && causesOf(thrown).some(isIndexFull)) {
-      // The delay grows with every attempt, although none of them counts.
-      const delayMs = this.#backoffMs({ ...header, spared: 0 }, thrown);
-      return { kind: "retry", error, delayMs, isSpared: true };
+      this.#isShortOfSpace = true;
+      return { kind: "retry", error, delayMs: this.#backoffMs(header, thrown), isSpared: true };
     }
     if (isFinal || this.#isLastAttempt(header)) return { kind: "dead", error };
     return { kind: "retry", error, delayMs: this.#backoffMs(header, thrown) };
@@ -302,7 +312,8 @@ export class WorkerLoop<T> {
   }
 
   #resultOfOrphan(header: Header, found: keyof typeof ORPHAN_ERRORS): AttemptResult {
-    const mayBeCause = found === "shutdown" && (header.spared ?? 0) >= SHUTDOWNS_MAX;
+    const mayBeCause =
+      found === "shutdown" && header.first === true && (header.spared ?? 0) >= SHUTDOWNS_MAX;
     const cause = mayBeCause ? "crash" : found;
     const error = ORPHAN_ERRORS[cause];
     // The handler may have done its work, and `retries: 0` forbids a second start.

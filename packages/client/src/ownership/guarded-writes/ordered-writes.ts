@@ -286,7 +286,7 @@ export class OrderedWrites {
 }
 
 /** Writes a key with its current value and lease. */
-function touch(key: string): Op<null> {
+export function touch(key: string): Op<null> {
   const unchanged = { ignoreValue: true, ignoreLease: true };
   return {
     isRead: false,

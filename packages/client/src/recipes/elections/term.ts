@@ -1,11 +1,12 @@
 import { TERM_RESULT_REVISIONS, type TermResult } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
-import { type Comparison, compare } from "../../etcd/kv/compare.ts";
+import { asOutcome, type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { op } from "../../etcd/kv/op.ts";
-import { assertHadSpace } from "../../etcd/session/full-store.ts";
+import { assertHadSpace, isFull } from "../../etcd/session/full-store.ts";
 import { refuseInBody } from "../../lifecycle/transaction-body.ts";
 import { tokenOf } from "../../ownership/acquisition/token.ts";
+import { touch } from "../../ownership/guarded-writes/ordered-writes.ts";
 import { Hold } from "../../ownership/holds/hold.ts";
 import { isCandidateKey, type ReleaseResult } from "../../ownership/mutex/entry.ts";
 import { isKeyOf } from "../../ownership/mutex/longer-names.ts";
@@ -53,7 +54,8 @@ async function transferLead(
   };
   for (;;) {
     const queue = await readEntries(context, term.name, { signal });
-    if (!queue.some(({ keyText }) => keyText === term.key)) {
+    const own = queue.find(({ keyText }) => keyText === term.key);
+    if (own === undefined) {
       // After an unknown outcome, the transfer succeeded if the successor is first now.
       return uncertain !== null && queue[0]?.keyText === to;
     }
@@ -63,9 +65,16 @@ async function transferLead(
     const inBetween = all.slice(0, STEP_BACK_MAX);
     const isLast = inBetween.length === all.length;
     const mark = isLast ? resultMarkOf(term) : undefined;
+    // So that a write of the term's key cancels a request that is still on its way.
+    const isUnchanged = compare({ key: term.key }).modRevision.lt(own.modRevision + 1);
     const result = await context
       .txn()
-      .if(term.guard, ...[...inBetween, named].map(isStillQueued), ...(mark ? [mark] : []))
+      .if(
+        term.guard,
+        isUnchanged,
+        ...[...inBetween, named].map(isStillQueued),
+        ...(mark ? [mark] : []),
+      )
       .then(
         ...(isLast ? [op.delete(term.key)] : []),
         ...inBetween.map(({ key }) => op.delete(key)),
@@ -236,17 +245,24 @@ export class Term extends Hold {
       await this.giveUpBy(() => transferLead(this.context, this, key, options, onEffect));
     } catch (error) {
       if (mayHaveEffect)
-        this.#settleTransfer().catch(() => {}); // The term ends in that case.
+        this.#settleTransfer(error).catch(() => {}); // The term ends in that case.
       else this.#transfers -= 1;
       throw mayHaveEffect ? inDoubt(error) : error;
     }
   }
 
-  /** Finds out whether the term has survived a failed transfer. */
-  async #settleTransfer(): Promise<void> {
-    const { kv, upkeep } = this.context;
-    const signal = this.ended;
-    const own = await retry(upkeep.runtime, { signal }, () => kv.get(this.key, { signal }));
-    if (own?.leaseId === this.#leaseId) this.#transfers -= 1;
+  /** Finds out whether the term has survived a failed transfer. A read could overtake its request. */
+  async #settleTransfer(failure: unknown): Promise<void> {
+    const { context, key, ended: signal } = this;
+    // After NO_SPACE, no request is on its way, and etcd would refuse the write.
+    const cancel = isFull(failure) ? [] : [touch(key)];
+    const settle = () =>
+      context
+        .txn()
+        .if(this.guard, asOutcome(key))
+        .then(...cancel)
+        .commitAs("idempotent", { signal });
+    const { succeeded } = await retry(context.upkeep.runtime, { signal }, settle);
+    if (succeeded) this.#transfers -= 1;
   }
 }

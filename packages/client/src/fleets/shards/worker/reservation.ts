@@ -1,6 +1,6 @@
 /** The shards of a worker with a `rejoinDelay` are reserved until the lease of its assignment expires. */
 import type { ClientContext } from "../../../etcd/context.ts";
-import { compare } from "../../../etcd/kv/compare.ts";
+import { compare, withPurpose } from "../../../etcd/kv/compare.ts";
 import { op } from "../../../etcd/kv/op.ts";
 
 /** Starts the delay of a worker that has stopped. The planner would do it, but there may be none left. @throws ConclaveError */
@@ -15,7 +15,7 @@ export async function startReservation(
   const { leaseId } = await context.leases.grant(Math.max(1_000, rejoinDelayMs), { signal });
   const { succeeded } = await context
     .txn()
-    .if(compare({ key }).modRevision.eq(assignment.modRevision))
+    .if(compare({ key }).modRevision.eq(assignment.modRevision), withPurpose(key, "finishing"))
     .then(op.put(key, assignment.value, { leaseId }))
     .commit({ signal });
   if (succeeded) return;
