@@ -199,7 +199,6 @@ describe.skipIf(missing !== "")(`a member on a network address${missing}`, () =>
   });
 
   test.each([
-    ["no data", "was replaced by another directory"],
     ["a copy of an earlier start", "is an old copy: it reports start number"],
     ["a copy of its latest start", "is an old copy: it lists no other member"],
   ])("stops if it returns to its peers with default settings and %s", async (data, reason) => {
@@ -214,7 +213,7 @@ describe.skipIf(missing !== "")(`a member on a network address${missing}`, () =>
     await addSecond(network, local);
     await first[Symbol.asyncDispose]();
     await rm(directory, { recursive: true });
-    if (data !== "no data") await rename(copy, directory);
+    await rename(copy, directory);
     const { stdout, stderr } = await launch([...CONCLAVE, "serve"]).result();
     expect(stdout + stderr).toContain(`its data directory ${reason}`);
   });

@@ -1,8 +1,10 @@
 import { Status } from "@conclave/base";
+import type { MemberId } from "@conclave/raft";
+import type { Metadata } from "@conclave/rpc";
 import { IGNORING } from "../api/held-stream.ts";
 import type { ServerOptions } from "../config/options.ts";
 import type { Member } from "../member/member.ts";
-import { bootOf, identifyPeer, peerUrlsOf } from "../peer/peer-admission.ts";
+import { admitPeer, bootOf, identityOf, peerUrlsOf } from "../peer/peer-admission.ts";
 import { PeerPath } from "../peer/peer-protocol.ts";
 import type { PeerMethods } from "../peer/peer-service.ts";
 
@@ -28,21 +30,34 @@ export function hasPeerSettings(options: ServerOptions): boolean {
 }
 
 /** A member counts once its entry is in the log, whose commit may need it, and also after its removal, which it must learn. */
-function hasHadPeers({ consensus, peers }: Member): boolean {
+function hasHadPeers({ consensus, state, peers }: Member): boolean {
   const { voters, learners } = consensus.raft.membership;
-  return voters.length + learners.length !== 1 || peers.removedMembers().size > 0;
+  if (voters.length + learners.length !== 1) return true;
+  // A removal changes the core's membership when it is appended, and the state when it is applied.
+  return state.machine.members().size > 1 || peers.removedMembers().size > 0;
 }
 
 /**
  * Registers methods on `server` that are refused until the member has had peers. If it has lost
  * the data that listed them, they still open their links. It then introduces itself to them, and
- * learns that it is rejected, without reading any of their messages.
+ * learns that it is rejected, without reading any of their messages. A caller with another identity
+ * proves nothing: it may be left over from before a recovery, or from an unrelated cluster.
  */
 export function closedUntilPeers(server: PeerMethods, member: Member): PeerMethods {
+  const { peers } = member;
+  const { raft } = member.consensus;
+  const lastIndexAtStart = raft.lastIndex;
   const refuses = (path: string): boolean => {
     if (OPEN_PATHS.has(path) || hasHadPeers(member)) return false;
-    member.peers.logger.warn(`refused a call to the peer port: ${CLOSED.reason}`);
+    peers.logger.warn(`refused a call to the peer port: ${CLOSED.reason}`);
     return true;
+  };
+  const onLink = (from: MemberId, metadata: Metadata): void => {
+    // The unapplied part of the stored log may add and remove the caller.
+    if (raft.appliedIndex < lastIndexAtStart) return;
+    const identity = identityOf(metadata);
+    const hasSameIdentity = identity !== null && identity === peers.identity();
+    peers.onForgottenPeer(from, peerUrlsOf(metadata), bootOf(metadata), hasSameIdentity);
   };
   return {
     unary: (path, serve) =>
@@ -54,11 +69,10 @@ export function closedUntilPeers(server: PeerMethods, member: Member): PeerMetho
       server.stream(path, (stream) => {
         if (!refuses(path)) return open(stream);
         const { metadata } = stream;
-        const from = identifyPeer(metadata, member);
+        const from = path === PeerPath.link ? admitPeer(path, metadata, member) : CLOSED;
         const { code, reason } = typeof from === "object" ? from : CLOSED;
         stream.end(code, reason);
-        if (typeof from !== "object" && path === PeerPath.link)
-          member.peers.onForgottenPeer(from, peerUrlsOf(metadata), bootOf(metadata));
+        if (typeof from !== "object") onLink(from, metadata);
         return IGNORING;
       }),
   };

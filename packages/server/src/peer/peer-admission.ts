@@ -67,7 +67,7 @@ export function admitPeer(
 }
 
 /** @returns the caller's id, or why it is not served. */
-export function identifyPeer(metadata: Metadata, member: PeerServiceMember): MemberId | Refusal {
+function identifyPeer(metadata: Metadata, member: PeerServiceMember): MemberId | Refusal {
   const denied = (reason: string): Refusal => ({ code: Status.PERMISSION_DENIED, reason });
   const from = parseId(metadata.get(PeerHeader.from));
   if (from === null || from === 0n) return denied("the caller sent no member id");

@@ -284,11 +284,17 @@ export class Peers {
    * A member of this cluster tried to open a link, although this one has never had peers, so its
    * data is outdated. That member's rejection gives the reason. It approves a copy that was taken
    * during the latest start that it knows, but this member must stop in that case too.
+   * @param hasSameIdentity false if either has none, so that only a rejection is proof
    */
-  onForgottenPeer(from: MemberId, peerUrls: readonly string[], boot: bigint | null): void {
+  onForgottenPeer(
+    from: MemberId,
+    peerUrls: readonly string[],
+    boot: bigint | null,
+    hasSameIdentity: boolean,
+  ): void {
     this.links.onPeerSeen(from, peerUrls, boot);
-    if (this.#isApprovedBy(from)) this.#o.onFatal(new MemberRejected(this.#o.id, FORGOTTEN_PEERS));
-    else this.#introduction?.onHeard(from, false);
+    if (!this.#isApprovedBy(from)) this.#introduction?.onHeard(from, false);
+    else if (hasSameIdentity) this.#o.onFatal(new MemberRejected(this.#o.id, FORGOTTEN_PEERS));
   }
 
   /** Checks a peer's introduction. @returns null if it may take part, otherwise the reason */
