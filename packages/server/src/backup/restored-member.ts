@@ -26,7 +26,7 @@ export function markRestored(memberPath: string, hasExplicitPeerUrls: boolean): 
  */
 export async function nameRestored(
   path: string,
-  { name, initialMembers }: ServerConfig,
+  { name, initialMembers, discovery }: ServerConfig,
   given: ServerOptions,
 ): Promise<void> {
   const memberPath = `${path}/${MEMBER}`;
@@ -44,7 +44,8 @@ export async function nameRestored(
     const members = [{ id: profile.memberId, name: ownName, peerUrls }];
     await writeProfile(nodeDisk, memberPath, { ...profile, name: ownName, members });
   }
-  if (others.length > 0) {
+  // The check itself looks up the peers in DNS.
+  if (others.length > 0 || discovery !== null) {
     const peers = initialMembers
       .filter((member) => member.name !== name)
       .map((member) => ({ ...member, peerUrls: member.peerUrls.map(({ text }) => text) }));
