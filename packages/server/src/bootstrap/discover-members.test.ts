@@ -5,7 +5,7 @@ import { systemClock, VirtualClock } from "@conclave/base";
 import { describe, expect, test } from "vitest";
 import { resolveServerConfig } from "../config/resolve.ts";
 import { silentLogger } from "../observe/logger.ts";
-import { type Dns, discoverMembers } from "./discover-members.ts";
+import { type Dns, discoverMembers, membersInDns } from "./discover-members.ts";
 
 type Records = Record<string, readonly { readonly name: string; readonly port: number }[]>;
 
@@ -106,3 +106,13 @@ test.each([
 ])("settings that do not fit are refused: %j", (options, problem) => {
   expect(() => resolveServerConfig(options)).toThrow(problem);
 });
+
+test.each([["infra0"], ["infra0", "infra2"]])(
+  "a member with data finds its peers without a record of its own (%#)",
+  async (...hosts) => {
+    const dns = dnsWith({ "_etcd-server._tcp.example.com": hosts.map(target) });
+    const config = discovering("http://infra1.example.com:2380");
+    const members = await membersInDns(config, new VirtualClock(), dns);
+    expect(members.map(({ name }) => name)).toEqual(hosts);
+  },
+);

@@ -56,7 +56,10 @@ export async function discoverMembers(
   }
 }
 
-/** Looks the members up once, for a member that has data. @returns none if that fails or is slow */
+/**
+ * Looks the members up once, for a member that has data, and whose own record may be missing.
+ * @returns none if that fails or is slow
+ */
 export async function membersInDns(
   config: ServerConfig & { readonly discovery: SrvDiscovery },
   clock: Clock,
@@ -64,35 +67,57 @@ export async function membersInDns(
 ): Promise<readonly InitialMember[]> {
   const late = Promise.withResolvers<null>();
   const timer = clock.setTimer(LOOKUP_TIMEOUT_MS, () => late.resolve(null));
-  const found = await Promise.race([membersNow(config, dns).catch(() => null), late.promise]);
+  const found = await Promise.race([recordsNow(config, dns).catch(() => null), late.promise]);
   timer.cancel();
-  return found === null || typeof found === "string" ? [] : found;
+  return found === null ? [] : membersOf(found, config.name);
 }
 
-async function membersNow(
-  { name, discovery, initialAdvertisePeerUrls }: ServerConfig & { discovery: SrvDiscovery },
+interface Records {
+  readonly urls: readonly EndpointUrl[];
+  /** The one of `urls` that belongs to this member. */
+  readonly own: EndpointUrl | undefined;
+}
+
+function servicesOf({ domain, suffix }: SrvDiscovery): Readonly<Record<"https" | "http", string>> {
+  return {
+    https: `_etcd-server-ssl${suffix}._tcp.${domain}`,
+    http: `_etcd-server${suffix}._tcp.${domain}`,
+  };
+}
+
+async function recordsNow(
+  { discovery, initialAdvertisePeerUrls }: ServerConfig & { discovery: SrvDiscovery },
   dns: Dns,
-): Promise<readonly InitialMember[] | string> {
-  const { domain, suffix } = discovery;
-  const services = [
-    ["https", `_etcd-server-ssl${suffix}._tcp.${domain}`],
-    ["http", `_etcd-server${suffix}._tcp.${domain}`],
-  ] as const;
+): Promise<Records> {
   const urls: EndpointUrl[] = [];
-  for (const [scheme, service] of services) {
+  for (const [scheme, service] of Object.entries(servicesOf(discovery))) {
     for (const { name: host, port } of await dns.members(service)) {
       urls.push(parseEndpointUrl(`${scheme}://${host.replace(/\.$/, "")}:${port}`, SETTING));
     }
   }
-  const names = services.map(([, service]) => service).join(" or ");
+  const own = urls.length === 0 ? undefined : await ownAmong(urls, initialAdvertisePeerUrls, dns);
+  return { urls, own };
+}
+
+/** @returns the founders, or why the records are incomplete */
+async function membersNow(
+  config: ServerConfig & { discovery: SrvDiscovery },
+  dns: Dns,
+): Promise<readonly InitialMember[] | string> {
+  const { name, discovery, initialAdvertisePeerUrls } = config;
+  const { urls, own } = await recordsNow(config, dns);
+  const names = Object.values(servicesOf(discovery)).join(" or ");
   if (urls.length === 0) return `names a domain without SRV records for ${names}`;
-  const own = await ownAmong(urls, initialAdvertisePeerUrls, dns);
   const all = urls.map(({ text }) => text).join();
   if (own === undefined) {
     const advertised = initialAdvertisePeerUrls.map(({ text }) => text).join();
     return `names a domain whose records list ${all}, but this member advertises ${advertised}; correct the records or the advertised URL`;
   }
   if (urls.length === 1) return `names a domain whose records list no member but this one, ${all}`;
+  return membersOf({ urls, own }, name);
+}
+
+function membersOf({ urls, own }: Records, name: string): readonly InitialMember[] {
   return urls
     .map((url) => ({ name: url === own ? name : nameOf(url, name, urls), peerUrls: [url] }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
