@@ -35,8 +35,12 @@ test.concurrent.each([
       throw new Error("no leader answers");
     };
     const options = { initialClusterState, discoverySrv };
-    await using _ = await RejoiningServer.start(options, { kind: "memory" }, silentLogger, start);
+    const warnings: string[] = [];
+    const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) };
+    await using _ = await RejoiningServer.start(options, { kind: "memory" }, logger, start);
     await third.promise;
     expect(states).toEqual([initialClusterState, "existing", next]);
+    // Only a restart lets it be a founder again.
+    expect(warnings[1]?.includes("restart this member")).toBe(next !== initialClusterState);
   },
 );

@@ -137,6 +137,7 @@ export class RejoiningServer implements RunningServer {
     // and DNS may omit a member that is down.
     const { discoverySrv = "", initialClusterState: own } = this.#options;
     const states = ["existing", discoverySrv === "" ? own : "existing"] as const;
+    const warning = retryWarning(states.includes(own));
     for (let attempt = 0; !signal.aborted; attempt += 1) {
       const initialClusterState = states[attempt % states.length];
       try {
@@ -147,11 +148,21 @@ export class RejoiningServer implements RunningServer {
       } catch (error) {
         if (signal.aborted) return;
         const problem = isError(error) ? error.message : String(error);
-        this.#logger.warn("this member cannot rejoin its cluster yet; trying again", { problem });
+        this.#logger.warn(warning, {
+          problem,
+        });
         await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
       }
     }
   }
+}
+
+/** @param triesOrdinaryStart if so, a restart would change nothing */
+function retryWarning(triesOrdinaryStart: boolean): string {
+  const text = "this member cannot rejoin its cluster yet; trying again";
+  return triesOrdinaryStart
+    ? text
+    : `${text}. If the cluster never formed, or all members have lost their data, restart this member to form a new cluster`;
 }
 
 /** The last log message of a member that has failed. */
