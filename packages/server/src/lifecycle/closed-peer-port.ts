@@ -1,6 +1,5 @@
 import { Status } from "@conclave/base";
-import type { MemberId } from "@conclave/raft";
-import type { Metadata } from "@conclave/rpc";
+import type { ServerStream } from "@conclave/rpc";
 import { IGNORING } from "../api/held-stream.ts";
 import type { ServerOptions } from "../config/options.ts";
 import type { Member } from "../member/member.ts";
@@ -52,7 +51,14 @@ export function closedUntilPeers(server: PeerMethods, member: Member): PeerMetho
     peers.logger.warn(`refused a call to the peer port: ${CLOSED.reason}`);
     return true;
   };
-  const onLink = (from: MemberId, metadata: Metadata): void => {
+  const refuseLink = (stream: ServerStream): void => {
+    const { metadata } = stream;
+    const from = admitPeer(PeerPath.link, metadata, member);
+    if (typeof from === "object") {
+      stream.end(from.code, from.reason);
+      return;
+    }
+    stream.end(CLOSED.code, CLOSED.reason);
     // The unapplied part of the stored log may add and remove the caller.
     if (raft.appliedIndex < lastIndexAtStart) return;
     const identity = identityOf(metadata);
@@ -68,11 +74,8 @@ export function closedUntilPeers(server: PeerMethods, member: Member): PeerMetho
     stream: (path, open) =>
       server.stream(path, (stream) => {
         if (!refuses(path)) return open(stream);
-        const { metadata } = stream;
-        const from = path === PeerPath.link ? admitPeer(path, metadata, member) : CLOSED;
-        const { code, reason } = typeof from === "object" ? from : CLOSED;
-        stream.end(code, reason);
-        if (typeof from !== "object") onLink(from, metadata);
+        if (path === PeerPath.link) refuseLink(stream);
+        else stream.end(CLOSED.code, CLOSED.reason);
         return IGNORING;
       }),
   };
