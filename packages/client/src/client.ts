@@ -401,7 +401,7 @@ export class Client implements AsyncDisposable {
     const refusal = rejectSurplus(arguments, 1);
     if (refusal !== null) return refusal;
     // An error must not offer the internal option.
-    checkOptions(options, options?.afterDrain ? INTERNAL_CLOSE_RULES : { grace: 0 });
+    checkOptions(options, "afterDrain" in Object(options) ? INTERNAL_CLOSE_RULES : { grace: 0 });
     const graceMs = options.grace == null ? null : durationMs(options.grace, "grace");
     if (options.afterDrain)
       this.#context.lifecycle.extendShutdown(graceMs ?? 0, options.afterDrain);

@@ -98,9 +98,13 @@ describe("isLeader", () => {
       await sim.sleep("1s");
       const { transport } = client.context;
       const call = transport.call.bind(transport);
+      let isFull = true;
       let arrive: (() => Promise<unknown>) | undefined;
       using _spy = vi.spyOn(transport, "call").mockImplementation(async (method, ...rest) => {
         const isWrite = method.path.endsWith("/Txn") && rest[1] !== "read";
+        if (isWrite && arrive !== undefined && isFull) {
+          throw new ConclaveError("NO_SPACE", "not-applied", "database space exceeded");
+        }
         if (!isWrite || arrive !== undefined) return await call(method, ...rest);
         arrive = () => call(method, rest[0], rest[1], {});
         sim.partition(client, "all");
@@ -113,6 +117,9 @@ describe("isLeader", () => {
       expect(election.isLeader).toBe(false);
       sim.heal();
       await sim.sleep("15s");
+      expect(election.isLeader).toBe(false);
+      isFull = false;
+      await sim.sleep("1m");
       expect([election.isLeader, term.lost.aborted]).toEqual([true, false]);
       expect(await arrive!()).toMatchObject({ succeeded: false });
     });

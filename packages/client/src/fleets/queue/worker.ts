@@ -61,6 +61,7 @@ const ORPHAN_ERRORS = {
 const SHUTDOWNS_MAX = 5;
 
 const SPACE_WAIT_MS = 1_000;
+const SPACE_DELAY_MAX_MS = 60_000;
 
 /** Returns a job to the front of the queue, after an attempt that ended through no fault of its own. */
 function interrupted(error: string): AttemptResult {
@@ -291,7 +292,10 @@ export class WorkerLoop<T> {
     this.#warnOfFailure(thrown);
     if (!isFinal && this.#options.retries > 0 && causesOf(thrown).some(isIndexFull)) {
       this.#isShortOfSpace = true;
-      return { kind: "retry", error, delayMs: this.#backoffMs(header, thrown), isSpared: true };
+      // It grows, so that urgent jobs do not keep the worker from those that would free space.
+      const waitMs = Math.min(SPACE_WAIT_MS * 2 ** (header.spared ?? 0), SPACE_DELAY_MAX_MS);
+      const delayMs = Math.max(waitMs, this.#backoffMs(header, thrown));
+      return { kind: "retry", error, delayMs, isSpared: true };
     }
     if (isFinal || this.#isLastAttempt(header)) return { kind: "dead", error };
     return { kind: "retry", error, delayMs: this.#backoffMs(header, thrown) };

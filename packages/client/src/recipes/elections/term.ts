@@ -16,7 +16,7 @@ import { type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
 import { ConclaveError } from "../../support/errors/errors.ts";
-import { isUncertain, retry } from "../../support/runtime/retry.ts";
+import { BACKGROUND_DELAY, isUncertain, retry } from "../../support/runtime/retry.ts";
 import { type ElectionValue, electionBytes, type Leader } from "./leader.ts";
 import { readEntries } from "./observe.ts";
 import { OwnTerms } from "./own-terms.ts";
@@ -30,7 +30,7 @@ export const transferMark = (key: string): string => `conclave.transfer/${key}`;
 /**
  * Transfers a term to one candidate, at one revision: deletes the keys of the leader and of the candidates ahead of the
  * successor, which queue again. No other candidate leads in between.
- * @param onEffect called when an unfinished transfer has changed the queue, or may have
+ * @param onEffect called when an unfinished transfer has changed the queue, or may have. `mayArrive`: its request is unanswered
  * @returns false if the term was already over
  * @throws ConclaveError FAILED_PRECONDITION if there is no such candidate, or one ahead of it cannot step back
  */
@@ -39,7 +39,7 @@ async function transferLead(
   term: Term,
   to: string,
   options: CallOptions,
-  onEffect: () => void,
+  onEffect: (mayArrive: boolean) => void,
 ): Promise<boolean> {
   using limit = context.limit(`transferring ${JSON.stringify(term.name)}`, limitsOf(options));
   const { signal } = limit;
@@ -48,7 +48,7 @@ async function transferLead(
   const onError = (error: unknown): null => {
     if (!isUncertain(error)) throw error;
     uncertain = error;
-    onEffect();
+    onEffect(!isFull(error));
     if (signal.aborted) throw error;
     return null;
   };
@@ -83,7 +83,7 @@ async function transferLead(
       .commit({ signal })
       .catch(onError);
     if (result?.succeeded && isLast) return true;
-    if (result?.succeeded) onEffect();
+    if (result?.succeeded) onEffect(false);
   }
 }
 
@@ -237,32 +237,35 @@ export class Term extends Hold {
     must(typeof key === "string", "to", "a candidate or its key", to);
     if (key === this.key) throw new TypeError("to must not be the current leader");
     let mayHaveEffect = false;
-    const onEffect = (): void => {
+    let mustCancel = false;
+    const onEffect = (mayArrive: boolean): void => {
       mayHaveEffect = true;
+      mustCancel ||= mayArrive;
     };
     this.#transfers += 1;
     try {
       await this.giveUpBy(() => transferLead(this.context, this, key, options, onEffect));
     } catch (error) {
       if (mayHaveEffect)
-        this.#settleTransfer(error).catch(() => {}); // The term ends in that case.
+        this.#settleTransfer(mustCancel).catch(() => {}); // The term ends in that case.
       else this.#transfers -= 1;
       throw mayHaveEffect ? inDoubt(error) : error;
     }
   }
 
   /** Finds out whether the term has survived a failed transfer. A read could overtake its request. */
-  async #settleTransfer(failure: unknown): Promise<void> {
+  async #settleTransfer(mustCancel: boolean): Promise<void> {
     const { context, key, ended: signal } = this;
-    // After NO_SPACE, no request is on its way, and etcd would refuse the write.
-    const cancel = isFull(failure) ? [] : [touch(key)];
+    const cancel = mustCancel ? [touch(key)] : [];
     const settle = () =>
       context
         .txn()
         .if(this.guard, asOutcome(key))
         .then(...cancel)
         .commitAs("idempotent", { signal });
-    const { succeeded } = await retry(context.upkeep.runtime, { signal }, settle);
+    // Also after a refusal, such as that of a full store, because `isLeader` is false until then.
+    const plan = { signal, retryIf: () => true, delay: BACKGROUND_DELAY };
+    const { succeeded } = await retry(context.upkeep.runtime, plan, settle);
     if (succeeded) this.#transfers -= 1;
   }
 }
