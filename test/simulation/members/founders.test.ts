@@ -1,7 +1,10 @@
 // @module-tag membership
 // @module-tag needs/cpu
 
-/** R22. The argument is in docs/inside/why-repair-is-safe.md, "Founders without data". */
+/**
+ * Checks the rule R22 of ../checks/README.md. The argument is in
+ * docs/inside/why-repair-is-safe.md, "Founders without data".
+ */
 import assert from "node:assert";
 import { nextBelow, nextChance, type Prng, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";

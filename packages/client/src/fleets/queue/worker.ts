@@ -60,7 +60,9 @@ const ORPHAN_ERRORS = {
  */
 const SHUTDOWNS_MAX = 5;
 
+/** How long a worker claims nothing after a handler has met a full index. */
 const SPACE_WAIT_MS = 1_000;
+/** The delay of such a job doubles up to this, so it runs soon after space is freed. */
 const SPACE_DELAY_MAX_MS = 60_000;
 
 /** Returns a job to the front of the queue, after an attempt that ended through no fault of its own. */

@@ -30,7 +30,8 @@ export const transferMark = (key: string): string => `conclave.transfer/${key}`;
 /**
  * Transfers a term to one candidate, at one revision: deletes the keys of the leader and of the candidates ahead of the
  * successor, which queue again. No other candidate leads in between.
- * @param onEffect called when an unfinished transfer has changed the queue, or may have. `mayArrive`: its request is unanswered
+ * @param onEffect called when an unfinished transfer has changed the queue, or may have. Its
+ *   argument is true if an unanswered request may still be applied.
  * @returns false if the term was already over
  * @throws ConclaveError FAILED_PRECONDITION if there is no such candidate, or one ahead of it cannot step back
  */

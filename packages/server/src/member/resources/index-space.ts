@@ -22,7 +22,10 @@ const RESERVE_HEADROOM_PART = 1 / 4;
 const RESERVE_OVERSHOOT_PART = 1 / 8;
 /** More than the writes in progress can add. Further from the limit, no write is examined. */
 const NEAR_BYTES = 64 * 1024 ** 2;
-/** The last seconds of history are never compacted, so they need a limit: this fraction of the memory. */
+/**
+ * The last seconds of history are never compacted, so they need a limit: this fraction of the
+ * memory. It must leave room for requests at all their limits in a member with 512 MiB.
+ */
 const MEMORY_PART_MAX = 9 / 32;
 /** What the deletion of a key adds to the index until it is compacted. */
 const DELETION_BYTES = 48;
