@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { defaultServerConditions } from "vite";
 import { defineConfig, type Plugin, type TestUserConfig } from "vitest/config";
 import { boundImports } from "./scripts/bound-imports.ts";
-import { readJson } from "./scripts/commands.mjs";
-import { keepExtraCertificatesForPackageManagers } from "./scripts/install.mjs";
+import { readJson } from "./scripts/commands.ts";
+import { keepExtraCertificatesForPackageManagers } from "./scripts/install.ts";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
 import {
   type FileRecord,
@@ -12,8 +12,8 @@ import {
   recordOf,
   SUITES,
   type Suite,
-} from "./scripts/suites.mjs";
-import { TAGS, TEST_FOLDERS, testFiles } from "./scripts/test-tags.mjs";
+} from "./scripts/suites.ts";
+import { TAGS, TEST_FOLDERS, testFiles } from "./scripts/test-tags.ts";
 import { editOf, removalsOf } from "./test/contract/client/failure-modes/removals.ts";
 import { MUTANTS } from "./test/simulation/mutants/all.ts";
 import { mutantsNamed } from "./test/simulation/mutants/choice.ts";
@@ -73,7 +73,7 @@ function optionsOf({ name, workers, isIsolated, isBrief, env }: Suite): TestUser
     reporters: [
       isBrief ? "minimal" : "default",
       [
-        "./scripts/test-summary.mjs",
+        "./scripts/test-summary.ts",
         isPlanted ? {} : { record: recordOf(process.env.CONCLAVE_SUITE ?? name), isBrief },
       ],
     ],

@@ -10,7 +10,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { root } from "./commands.mjs";
+import { root } from "./commands.ts";
 
 /** The public members of `this` that an expression reads at once, and not in a function that it creates. */
 function publicReadsIn(node: ts.Node): string[] {

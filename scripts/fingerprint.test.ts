@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { fingerprintOf } from "./fingerprint.mjs";
+import { fingerprintOf } from "./fingerprint.ts";
 
 const PATHS = ["src", "package.json", "not-there-yet"];
 let root = "";

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { checkReadme, notesOf, releaseOf, withImage } from "./release-texts.mjs";
+import { checkReadme, notesOf, releaseOf, withImage } from "./release-texts.ts";
 
 const MANIFEST = { name: "conclave", version: "1.2.3" };
 const ENV = {

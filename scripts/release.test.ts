@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { readJson, root } from "./commands.mjs";
-import { notesOf } from "./release-texts.mjs";
+import { readJson, root } from "./commands.ts";
+import { notesOf } from "./release-texts.ts";
 
 const VERSION = "1.2.3";
 const COMMIT = "c0ffee";
@@ -32,7 +32,7 @@ const workflow = parse(readFileSync(join(root, ".github/workflows/release.yml"),
 const COMMANDS: string = workflow.jobs.release.steps
   .map(({ run = "" }: { run?: string }) => run)
   .join("\n");
-const STEPS = [...COMMANDS.matchAll(/release\.mjs (.*)/g)].flatMap((match) => match[1]!.split(" "));
+const STEPS = [...COMMANDS.matchAll(/release\.ts (.*)/g)].flatMap((match) => match[1]!.split(" "));
 
 /** Runs the workflow's steps after the build in a copy of the scripts, with only stand-ins on the path. */
 function runSteps({ publishCode = 0, pushCode = 0, ...views }: Views, version: string) {
@@ -68,7 +68,7 @@ function runSteps({ publishCode = 0, pushCode = 0, ...views }: Views, version: s
     IMAGE_REGISTRY: "images.example",
   };
   writeFileSync(env.CALLS, "");
-  const args = [join(folder, "scripts/release.mjs"), ...STEPS.slice(STEPS.indexOf("check") + 1)];
+  const args = [join(folder, "scripts/release.ts"), ...STEPS.slice(STEPS.indexOf("check") + 1)];
   const { status, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
   const calls = readFileSync(env.CALLS, "utf8").match(/\w+/g) ?? [];
   const tags = readFileSync(env.ARGUMENTS, "utf8").match(/--(tag=\S+|prerelease)/g);
@@ -155,8 +155,8 @@ test("the workflow keeps the package before it tries to publish it", () => {
   const steps: { uses?: string; run?: string }[] = workflow.jobs.release.steps;
   const at = (text: string): number =>
     steps.findIndex(({ uses, run }) => (uses ?? run)?.includes(text));
-  expect(at("upload-artifact")).toBeGreaterThan(at("release.mjs pack"));
-  expect(at("upload-artifact")).toBeLessThan(at("release.mjs npm"));
+  expect(at("upload-artifact")).toBeGreaterThan(at("release.ts pack"));
+  expect(at("upload-artifact")).toBeLessThan(at("release.ts npm"));
 });
 
 test("a commit with unreleased changes is not published under the last version", () => {
@@ -167,5 +167,5 @@ test("a commit with unreleased changes is not published under the last version",
 
 test("the workflow builds, checks and signs in before it publishes to npm", () => {
   expect(STEPS).toEqual(["pack", "check", "access", "npm", "image", "chart", "github"]);
-  expect(COMMANDS.lastIndexOf(" login ")).toBeLessThan(COMMANDS.indexOf("release.mjs access"));
+  expect(COMMANDS.lastIndexOf(" login ")).toBeLessThan(COMMANDS.indexOf("release.ts access"));
 });

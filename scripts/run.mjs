@@ -2,9 +2,9 @@
 /** `node scripts/run.mjs NAME [ARGUMENT …]`: bundles one of the programs below from the current sources, and runs it. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { build as buildPackages } from "./build.mjs";
-import { CommandFailed, main, root, run } from "./commands.mjs";
-import { install } from "./install.mjs";
+import { build as buildPackages } from "./build.ts";
+import { CommandFailed, main, root, run } from "./commands.ts";
+import { install } from "./install.ts";
 
 /**
  * @typedef {object} Program

@@ -1,7 +1,7 @@
 import { dirname, join, resolve } from "node:path";
 import { build, type Plugin as EsbuildPlugin } from "esbuild";
 import type { Plugin as VitePlugin } from "vite";
-import { packages, sources } from "./sources.mjs";
+import { packages, sources } from "./sources.ts";
 
 /**
  * Importing `./module.ts?script` yields the text of a script that bundles the module and its imports. A worker can be started from

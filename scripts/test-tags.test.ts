@@ -2,8 +2,8 @@
 // @module-tag needs/node
 
 import { expect, test } from "vitest";
-import { SUITES } from "./suites.mjs";
-import { NEEDS, TAGS, type TestFile, TOPICS, testFiles } from "./test-tags.mjs";
+import { SUITES } from "./suites.ts";
+import { NEEDS, TAGS, type TestFile, TOPICS, testFiles } from "./test-tags.ts";
 
 const files = testFiles();
 
@@ -37,7 +37,7 @@ test("every test file declares what it needs, and is in a suite", () => {
 
 test("every tag is defined, and every defined tag is used", () => {
   const used = new Set(files.flatMap(({ tags }) => tags));
-  expect([...used].sort(), "see scripts/test-tags.mjs").toEqual(Object.keys(TAGS).sort());
+  expect([...used].sort(), "see scripts/test-tags.ts").toEqual(Object.keys(TAGS).sort());
 });
 
 test("the suites read the same tags as Vitest", ({ task }) => {

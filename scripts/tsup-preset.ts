@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import type { Options } from "tsup";
-import { siblingPathOf } from "./entries.mjs";
+import { siblingPathOf } from "./entries.ts";
 import { programStart } from "./program-start.ts";
 import { requiredBuiltins } from "./required-builtins.ts";
 import { scriptModules } from "./script-modules.ts";
-import { packages, sources } from "./sources.mjs";
+import { packages, sources } from "./sources.ts";
 
-/** The declaration files that build.mjs generates before it runs tsup. */
+/** The declaration files that build.ts generates before it runs tsup. */
 const declarations = join(packages, "../.cache/declarations");
 
 function importedByPath(siblings: RegExp | undefined): Plugin {
@@ -52,7 +52,7 @@ export function published(options: PublishedPackage): Options[] {
     splitting: true,
     treeshake: false,
     removeNodeProtocol: false, // Deno needs the prefix `node:` outside node_modules
-    clean: false, // build.mjs empties dist; the configurations of a package would delete each other's output
+    clean: false, // build.ts empties dist; the configurations of a package would delete each other's output
     inject: [join(packages, "../scripts/real-globals.ts"), ...inject],
     external: external === undefined ? [] : [external],
     noExternal: bundled.map(([name]) => name),

@@ -5,8 +5,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { root } from "./commands.mjs";
-import { repeatCommandsOf, SUITES } from "./suites.mjs";
+import { root } from "./commands.ts";
+import { repeatCommandsOf, SUITES } from "./suites.ts";
 
 const { suite: job } = parse(readFileSync(join(root, ".github/workflows/weekly.yml"), "utf8")).jobs;
 const releaseSuites = SUITES.filter(({ group }) => group === "release");

@@ -1,8 +1,8 @@
-/** Builds the site. scripts/docs.mjs loads this file once the tools are installed. */
+/** Builds the site. scripts/docs.ts loads this file once the tools are installed. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build } from "vitepress";
-import { root } from "../scripts/commands.mjs";
+import { root } from "../scripts/commands.ts";
 import { writeApiReference } from "./api.mjs";
 import { Manual } from "./manual.mjs";
 

@@ -30,7 +30,7 @@ jobs:
       - uses: docker/setup-buildx-action@v4
 
       - name: Build the notes, the chart and the package, and check the image
-        run: node scripts/release.mjs pack check
+        run: node scripts/release.ts pack check
       - name: Keep the package, which the owner can publish if npm refuses this workflow
         uses: actions/upload-artifact@v7
         with:
@@ -47,15 +47,15 @@ jobs:
         run: |
           docker login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           helm registry login "$IMAGE_REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          node scripts/release.mjs access
+          node scripts/release.ts access
       # First, because a published package cannot be replaced, and so ties the version to its commit.
       - name: Publish the package
         env:
           NPM_CONFIG_PROVENANCE: "true"
-        run: node scripts/release.mjs npm
+        run: node scripts/release.ts npm
       - name: Publish the image and the chart
-        run: node scripts/release.mjs image chart
+        run: node scripts/release.ts image chart
       - name: Publish the notes and the chart
         env:
           GH_TOKEN: ${{ github.token }}
-        run: node scripts/release.mjs github
+        run: node scripts/release.ts github

@@ -9,8 +9,8 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { runningMember } from "../../packages/server/src/testing/running-member.ts";
-import { run } from "../../scripts/commands.mjs";
-import { packageManagerEnvironment } from "../../scripts/install.mjs";
+import { run } from "../../scripts/commands.ts";
+import { packageManagerEnvironment } from "../../scripts/install.ts";
 import { sandbox } from "../../test/chaos/sandbox.ts";
 import { runCommand } from "../../test/support/run-command.ts";
 import {

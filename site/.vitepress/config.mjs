@@ -1,5 +1,5 @@
 import { dirname, relative } from "node:path";
-import { readJson, root } from "../../scripts/commands.mjs";
+import { readJson, root } from "../../scripts/commands.ts";
 import { anchorOf, Manual } from "../manual.mjs";
 import { TOPICS } from "../topics.mjs";
 

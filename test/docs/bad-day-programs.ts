@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../scripts/commands.mjs";
+import { root } from "../../scripts/commands.ts";
 
 export interface Program {
   /** Relative to the repository. */

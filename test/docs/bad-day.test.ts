@@ -16,7 +16,7 @@ import { startTestServer } from "@conclave/testing";
 import pg from "pg";
 import ts from "typescript";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { root } from "../../scripts/commands.mjs";
+import { root } from "../../scripts/commands.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { type PostgresProcess, startPostgres } from "../support/postgres-process.ts";
 import { RunningCommand } from "../support/run-command.ts";

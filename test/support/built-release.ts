@@ -4,9 +4,9 @@ import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { run } from "../../scripts/commands.mjs";
-import { packageManagerEnvironment } from "../../scripts/install.mjs";
-import { withLock } from "../../scripts/lock.mjs";
+import { run } from "../../scripts/commands.ts";
+import { packageManagerEnvironment } from "../../scripts/install.ts";
+import { withLock } from "../../scripts/lock.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 

@@ -3,7 +3,7 @@
 
 import { expect, test } from "vitest";
 import { expectNoWorse, readFigures } from "./figures.ts";
-import { LAST_RELEASE } from "./releases.mjs";
+import { LAST_RELEASE } from "./releases.ts";
 
 const groups = Object.entries(readFigures());
 

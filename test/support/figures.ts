@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { readJson, root } from "../../scripts/commands.mjs";
-import { withLock } from "../../scripts/lock.mjs";
+import { readJson, root } from "../../scripts/commands.ts";
+import { withLock } from "../../scripts/lock.ts";
 
 const FILE = join(root, "test/figures.json");
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { root } from "../../scripts/commands.mjs";
-import { install } from "../../scripts/install.mjs";
+import { root } from "../../scripts/commands.ts";
+import { install } from "../../scripts/install.ts";
 import type { Tool } from "./tools.ts";
 
 type Workspace = NonNullable<Parameters<typeof install>[0]>;

@@ -11,7 +11,7 @@ export function pauseDescendants(
   pauseMs: number,
   periodMs: number,
 ): () => Promise<void> {
-  const program = fileURLToPath(new URL("pause-descendants.mjs", import.meta.url));
+  const program = fileURLToPath(new URL("pause-descendants.ts", import.meta.url));
   // In its own process group, it outlives a signal to the group of the run, and can resume what it has stopped.
   const pauser = spawn(process.execPath, [program, ...[pid, pauseMs, periodMs].map(String)], {
     detached: true,

@@ -3,7 +3,7 @@ import { pathToFileURL } from "node:url";
 import type * as Sdk from "@conclave/client";
 import { connect } from "@conclave/client";
 import { releaseFolder } from "../../support/built-release.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.ts";
 import { lockRow, newName, TTL_MS } from "../locks/rows.ts";
 import { conclave, loadOf, redlock, uniqueName } from "../sdk/libraries.ts";
 import type { Load, Row } from "../sdk/row.ts";

@@ -1,6 +1,6 @@
 import { buildReleasedSdk, builtRelease, isInHistory } from "../../support/built-release.ts";
 import { separateHosts } from "../../support/hosts/network.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.ts";
 import { conclaveServer, etcdServer, python, redisServer } from "../../support/tools.ts";
 import { postgres } from "../locks/section.ts";
 import { versionOf } from "../sdk/plan.ts";

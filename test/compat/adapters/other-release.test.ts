@@ -10,7 +10,7 @@ import { closeOnSignals } from "@conclave/client/shutdown";
 import { webLocks } from "@conclave/client/web-locks";
 import { expect, test } from "vitest";
 import { connected } from "../../../packages/client/src/integrations/adapters/nestjs-lifecycle.ts";
-import { releaseIndex } from "../../support/releases.mjs";
+import { releaseIndex } from "../../support/releases.ts";
 import { loadSdk } from "../golden/released-sdk.ts";
 
 const ADAPTERS: Record<string, (client: Client) => unknown> = {

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, type ConclaveError, connect } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.ts";
 import { conclaveServer, etcdServer, missingOf } from "../../support/tools.ts";
 import { releasedSdk } from "../golden/releases.ts";
 

@@ -16,7 +16,7 @@ test("each format of the log has a recording", () => {
   const recorded = new Set(directories.flatMap(({ stored }) => stored.logFormats));
   const known = Array.from({ length: FORMAT_VERSION }, (_, before) => before + 1);
   const missing = known.filter((format) => !recorded.has(format));
-  expect(missing, "record the new format: see test/compat/golden/record.mjs").toEqual([]);
+  expect(missing, "record the new format: see test/compat/golden/record.ts").toEqual([]);
 });
 
 describe.each(directories)("the data directory $name", { timeout: 60_000 }, ({ file, stored }) => {

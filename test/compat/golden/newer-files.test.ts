@@ -12,7 +12,7 @@ import { profileOf } from "../../../packages/server/src/storage/data-directory.t
 import { nodeDisk } from "../../../packages/server/src/storage/disk/node-disk.ts";
 import { runConclave } from "../../../packages/server/src/testing/run-conclave.ts";
 import { dataPlace } from "../../support/data-place.ts";
-import { releaseIndex } from "../../support/releases.mjs";
+import { releaseIndex } from "../../support/releases.ts";
 import { unpacked } from "./packed-directory.ts";
 
 const OPTIONS = {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { filesIn } from "../../support/releases.mjs";
+import { filesIn } from "../../support/releases.ts";
 import type { Names } from "./names.ts";
 
 /**

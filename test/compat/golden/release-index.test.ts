@@ -6,9 +6,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
-import { FORMAT_KINDS, filesIn, ReleaseIndex, releaseIndex } from "../../support/releases.mjs";
-import { addRecording } from "./recorder/add-recording.mjs";
+import { root } from "../../../scripts/commands.ts";
+import { FORMAT_KINDS, filesIn, ReleaseIndex, releaseIndex } from "../../support/releases.ts";
+import { addRecording } from "./recorder/add-recording.ts";
 
 const { recordings } = releaseIndex;
 
@@ -24,7 +24,7 @@ test("only the index names the commit of a release", () => {
   const patterns = recordings.flatMap(({ commit }) => ["-e", commit]);
   const args = ["grep", "--no-index", "--exclude-standard", "-I", "-l", "-F", ...patterns];
   const { stdout, stderr } = spawnSync("git", args, { cwd: root, encoding: "utf8" });
-  const remedy = "name the version instead; test/support/releases.mjs gives its commit";
+  const remedy = "name the version instead; test/support/releases.ts gives its commit";
   expect(stdout.trim().split("\n"), `${stderr}${remedy}`).toEqual([
     "test/compat/golden/releases/index.json",
   ]);

@@ -8,7 +8,7 @@ import type * as client from "@conclave/client";
 export type Sdk = Pick<typeof client, "connect" | "op">;
 
 /**
- * Loads the SDK that `recorder/sdk.mjs` bundled. It shares no code with the current one.
+ * Loads the SDK that `recorder/sdk.ts` bundled. It shares no code with the current one.
  * @param peers the packages that it loads besides Node's modules, by name
  */
 export function loadSdk(file: string, peers: Readonly<Record<string, unknown>> = {}): Sdk {

@@ -7,7 +7,7 @@ import {
   LAST_RELEASE,
   PARTNER_RELEASES,
   releaseIndex,
-} from "../../support/releases.mjs";
+} from "../../support/releases.ts";
 import type { Answers } from "./answers.ts";
 import type { Offered } from "./offered.ts";
 import { readPackedJson } from "./packed-json.ts";
@@ -157,4 +157,4 @@ export function recordedSchemas(): readonly RecordedSchema[] {
 /** The message of a failed comparison with a recorded data directory. */
 export const DATA_REMEDY =
   "User data would be lost or misread. Keep reading what this release wrote. " +
-  "A new format needs a new version and its own recording: see test/compat/golden/record.mjs";
+  "A new format needs a new version and its own recording: see test/compat/golden/record.ts";

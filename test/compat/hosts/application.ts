@@ -12,8 +12,8 @@ import {
 import { connect } from "node:net";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
-import { readJson, root } from "../../../scripts/commands.mjs";
-import { install } from "../../../scripts/install.mjs";
+import { readJson, root } from "../../../scripts/commands.ts";
+import { install } from "../../../scripts/install.ts";
 import { killGroup } from "../../support/kill-group.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import type { Tool } from "../../support/tools.ts";

@@ -9,7 +9,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { connect } from "@conclave/client";
 import { expect, test } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
+import { root } from "../../../scripts/commands.ts";
 import { CuttingProxy } from "../../support/cutting-proxy.ts";
 import { startPostgres } from "../../support/postgres-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";

@@ -1,6 +1,6 @@
 /** The folder `programs`, whose packages are installed on first use. */
 import { join } from "node:path";
-import { root } from "../../../scripts/commands.mjs";
+import { root } from "../../../scripts/commands.ts";
 import { installedIn } from "../../support/installed-packages.ts";
 import type { Tool } from "../../support/tools.ts";
 

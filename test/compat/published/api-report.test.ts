@@ -7,8 +7,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
-import { PUBLISHED } from "../../../scripts/entries.mjs";
+import { root } from "../../../scripts/commands.ts";
+import { PUBLISHED } from "../../../scripts/entries.ts";
 import { apiReportOf } from "./api-report.ts";
 import { publicEntries } from "./project.ts";
 

@@ -4,7 +4,7 @@
  */
 import { dirname, join } from "node:path";
 import ts from "typescript";
-import { root } from "../../../scripts/commands.mjs";
+import { root } from "../../../scripts/commands.ts";
 
 const printer = ts.createPrinter({ removeComments: true, newLine: ts.NewLineKind.LineFeed });
 

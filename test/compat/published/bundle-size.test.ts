@@ -5,7 +5,7 @@
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { test } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
+import { root } from "../../../scripts/commands.ts";
 import { expectNoWorse } from "../../support/figures.ts";
 
 test("the bundle of a program that uses the SDK is no larger than with the last release", async () => {

@@ -8,8 +8,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import ts from "typescript";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
-import { builtEntries, PUBLISHED } from "../../../scripts/entries.mjs";
+import { root } from "../../../scripts/commands.ts";
+import { builtEntries, PUBLISHED } from "../../../scripts/entries.ts";
 import { succeed } from "./project.ts";
 
 const distOf = (name: string): string => join(root, "packages", name, "dist");

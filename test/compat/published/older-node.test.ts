@@ -3,14 +3,14 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { root, run } from "../../../scripts/commands.mjs";
+import { root, run } from "../../../scripts/commands.ts";
 
 const AS_OLDER_NODE = `
   delete Map.prototype.getOrInsertComputed;
   Object.defineProperty(process.versions, "node", { value: "24.1.0" });`;
 
 test.each([
-  ["npm start", [join(root, "scripts/build.mjs"), "--install", "server"]],
+  ["npm start", [join(root, "scripts/build.ts"), "--install", "server"]],
   ["the command", [join(root, "packages/server/dist/cli.js"), "version"]],
   ["the SDK", ["-e", 'require("conclave/client").createClient("127.0.0.1:1")']],
   ["startServer", ["-e", 'require("conclave/server").startServer()']],

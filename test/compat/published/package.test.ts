@@ -18,7 +18,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { readJson, root, run } from "../../../scripts/commands.mjs";
+import { readJson, root, run } from "../../../scripts/commands.ts";
 import { EXAMPLE_ADDRESS, guideExamples, SCOPE } from "../../docs/examples.ts";
 import { isFullSuite } from "../../support/full.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";

@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readJson, root } from "../../../scripts/commands.mjs";
+import { readJson, root } from "../../../scripts/commands.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { builtClient, bun, deno, missingOf, npm, type Tool, tar } from "../../support/tools.ts";

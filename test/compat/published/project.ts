@@ -1,9 +1,9 @@
 import { mkdtemp, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { root, run } from "../../../scripts/commands.mjs";
-import { builtEntries, PUBLISHED } from "../../../scripts/entries.mjs";
-import { packageManagerEnvironment } from "../../../scripts/install.mjs";
+import { root, run } from "../../../scripts/commands.ts";
+import { builtEntries, PUBLISHED } from "../../../scripts/entries.ts";
+import { packageManagerEnvironment } from "../../../scripts/install.ts";
 
 /** Turns off the requests of npm that an installation does not need. */
 const WITHOUT_EXTRAS = {

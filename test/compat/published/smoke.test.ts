@@ -5,7 +5,7 @@ import { copyFile, cp, mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
+import { root } from "../../../scripts/commands.ts";
 import { arm64 } from "../../support/platforms/arm64.ts";
 import { macos } from "../../support/platforms/macos.ts";
 import { Platform } from "../../support/platforms/platform.ts";

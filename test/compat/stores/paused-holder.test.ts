@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTestServer, type TestServer } from "@conclave/testing";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
+import { root } from "../../../scripts/commands.ts";
 import { blocksIn, onSources, SCOPE } from "../../docs/examples.ts";
 import { CuttingProxy } from "../../support/cutting-proxy.ts";
 import { installedIn } from "../../support/installed-packages.ts";

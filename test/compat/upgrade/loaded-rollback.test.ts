@@ -9,7 +9,7 @@ import { expect, onTestFailed, test } from "vitest";
 import { isInHistory } from "../../support/built-release.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.ts";
 import { conclaveServer } from "../../support/tools.ts";
 import { WITNESS_OPTIONS, Witness } from "../../support/witness.ts";
 import { ChannelCaller, callAll } from "../../system/overload/channel-caller.ts";

@@ -3,7 +3,7 @@ import { type Client, connect, type Lock, type Shard } from "@conclave/client";
 import { expect } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import type { ProcessCluster } from "../../support/process-cluster.ts";
-import { PARTNER_RELEASES } from "../../support/releases.mjs";
+import { PARTNER_RELEASES } from "../../support/releases.ts";
 import { Witness } from "../../support/witness.ts";
 import { releasedSdk } from "../golden/releases.ts";
 import { startWith } from "./releases.ts";

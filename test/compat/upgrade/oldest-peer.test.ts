@@ -6,7 +6,7 @@ import { connect } from "@conclave/client";
 import { describe, expect, onTestFailed, test } from "vitest";
 import { isInHistory } from "../../support/built-release.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { releaseIndex } from "../../support/releases.mjs";
+import { releaseIndex } from "../../support/releases.ts";
 import { builtRelease } from "./releases.ts";
 
 /** The last release that a member can tell from 1.1.0, by its batch version. */

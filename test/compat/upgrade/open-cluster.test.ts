@@ -5,7 +5,7 @@ import { expect, onTestFailed, test } from "vitest";
 import { isInHistory } from "../../support/built-release.ts";
 import { separateHosts } from "../../support/hosts/network.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { releaseIndex } from "../../support/releases.mjs";
+import { releaseIndex } from "../../support/releases.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import { WITNESS_OPTIONS } from "../../support/witness.ts";
 import { MixedFleet } from "./mixed-fleet.ts";

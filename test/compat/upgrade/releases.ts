@@ -1,6 +1,6 @@
 import { isInHistory } from "../../support/built-release.ts";
 import type { ProcessCluster } from "../../support/process-cluster.ts";
-import { PARTNER_RELEASES } from "../../support/releases.mjs";
+import { PARTNER_RELEASES } from "../../support/releases.ts";
 
 export { builtRelease } from "../../support/built-release.ts";
 

@@ -12,7 +12,7 @@ import { isInHistory } from "../../support/built-release.ts";
 import { eventually } from "../../support/eventually.ts";
 import { isFullSuite } from "../../support/full.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.ts";
 import { conclaveServer } from "../../support/tools.ts";
 import { Witness } from "../../support/witness.ts";
 import { MixedFleet } from "./mixed-fleet.ts";

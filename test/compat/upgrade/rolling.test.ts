@@ -9,7 +9,7 @@ import { eventually } from "../../support/eventually.ts";
 import { isFullSuite } from "../../support/full.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.ts";
 import { builtRelease, RELEASES } from "./releases.ts";
 
 /** Includes building the release. */

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { generatedFiles } from "../../../examples/deploy/generate.mjs";
+import { generatedFiles } from "../../../examples/deploy/generate.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { helm, missingOf, promtool } from "../../support/tools.ts";
 import { EXTENSIONS } from "./extension-values.ts";
@@ -39,7 +39,7 @@ async function rendered(...args: Parameters<typeof template>) {
 }
 
 describe.skipIf(!helm.present)(`the chart${missingOf([helm])}`, { timeout: TIMEOUT_MS }, () => {
-  test("the generated files are current; if not, run examples/deploy/generate.mjs", () => {
+  test("the generated files are current; if not, run examples/deploy/generate.ts", () => {
     for (const [path, text] of Object.entries(generatedFiles())) {
       expect(readFileSync(path, "utf8"), path).toBe(text);
     }

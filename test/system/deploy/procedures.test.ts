@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, te
 import { parse } from "yaml";
 import { builtRelease, isInHistory, releaseFolder } from "../../support/built-release.ts";
 import type { ControlPlane } from "../../support/kubernetes.ts";
-import { LAST_RELEASE } from "../../support/releases.mjs";
+import { LAST_RELEASE } from "../../support/releases.ts";
 import type { CommandResult } from "../../support/run-command.ts";
 import { builtClient, helm, kubectl, missingOf, rclone, seaweedfs } from "../../support/tools.ts";
 import { startBucket } from "./bucket.ts";

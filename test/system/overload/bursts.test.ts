@@ -6,7 +6,7 @@ import { Auth } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { builtRelease, isInHistory } from "../../support/built-release.ts";
 import { hasMemoryCgroups, takeExtremes } from "../../support/limited-cluster.ts";
-import { releaseIndex } from "../../support/releases.mjs";
+import { releaseIndex } from "../../support/releases.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import * as bursts from "./bursts.ts";
 import * as large from "./large-responses.ts";

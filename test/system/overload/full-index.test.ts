@@ -8,7 +8,7 @@ import { builtRelease } from "../../support/built-release.ts";
 import { eventually } from "../../support/eventually.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
-import { releaseIndex } from "../../support/releases.mjs";
+import { releaseIndex } from "../../support/releases.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer } from "../../support/tools.ts";
 

@@ -33,7 +33,7 @@ test(
   "the soak finds a bug that strikes one seed in five, and prints a command that replays it",
   async () => {
     const args = ["--minutes", "1", "--from", "4", PLANTED];
-    const soak = await runPlanted(process.execPath, `${root}scripts/soak.mjs`, ...args);
+    const soak = await runPlanted(process.execPath, `${root}scripts/soak.ts`, ...args);
     expect(soak.stdout).toMatch(/^1 passed, 1 failed, 0 skipped$/m);
     expect(soak.code).toBe(1);
     const [, replay = ""] = /^failed: replay with: (.*)$/m.exec(soak.stdout) ?? [];
@@ -48,12 +48,12 @@ test(
   "a soak whose time is up prints a command that continues with the next seed",
   async () => {
     const args = ["--rounds", "2", "--minutes", "0.001", "--from", "1", PLANTED];
-    const first = await runPlanted(process.execPath, `${root}scripts/soak.mjs`, ...args);
+    const first = await runPlanted(process.execPath, `${root}scripts/soak.ts`, ...args);
     expect(first.stdout.match(/^CONCLAVE_SEED=\d+/gm)).toEqual(["CONCLAVE_SEED=1"]);
     const [, rest = ""] = /^continue with: npm run soak -- (.*)$/m.exec(first.stdout) ?? [];
     const second = await runPlanted(
       process.execPath,
-      `${root}scripts/soak.mjs`,
+      `${root}scripts/soak.ts`,
       ...rest.split(" "),
     );
     expect(second.stdout.match(/^CONCLAVE_SEED=\d+/gm)).toEqual(["CONCLAVE_SEED=2"]);

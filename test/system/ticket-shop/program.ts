@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, onTestFailed } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
+import { root } from "../../../scripts/commands.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 
 export const SHOP = "examples/ticket-shop";

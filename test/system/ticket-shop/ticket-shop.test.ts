@@ -7,8 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@conclave/client";
 import pg from "pg";
 import { beforeAll, describe, expect, test } from "vitest";
-import { root } from "../../../scripts/commands.mjs";
-import { install } from "../../../scripts/install.mjs";
+import { root } from "../../../scripts/commands.ts";
+import { install } from "../../../scripts/install.ts";
 import { startPostgres } from "../../support/postgres-process.ts";
 import { runCommand } from "../../support/run-command.ts";
 import {

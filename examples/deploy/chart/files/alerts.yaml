@@ -1,4 +1,4 @@
-# Copied by examples/deploy/generate.mjs.
+# Copied by examples/deploy/generate.ts.
 # Prometheus alerting rules for Conclave; list this file under `rule_files`. docs/operate/monitoring.md describes
 # how to respond to each alert. The name of the scrape job must contain "conclave" or "etcd".
 groups:

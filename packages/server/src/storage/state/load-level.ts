@@ -3,7 +3,7 @@ import { textOf } from "../disk/errors.ts";
 
 type LevelModule = Pick<typeof import("level"), "Level">;
 
-/** The copy of `level` beside the built server, written by scripts/prebuilt-level.mjs. */
+/** The copy of `level` beside the built server, written by scripts/prebuilt-level.ts. */
 const PREBUILT = "./level/index.cjs";
 
 /**

@@ -6,14 +6,14 @@
  */
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
-import { CommandFailed, main, readJson, root } from "./commands.mjs";
-import { recordOf, repeatCommandsOf, SUITES } from "./suites.mjs";
-import { versionsFor } from "./versions.mjs";
+import { CommandFailed, main, readJson, root } from "./commands.ts";
+import { recordOf, repeatCommandsOf, SUITES } from "./suites.ts";
+import { versionsFor } from "./versions.ts";
 
 /** The length of the list of slowest files. */
 const SLOWEST_FILES = 12;
 
-/** @param {string} suite @returns {import("./suites.mjs").FileRecord[]} empty if the suite did not finish */
+/** @param {string} suite @returns {import("./suites.ts").FileRecord[]} empty if the suite did not finish */
 const filesOf = (suite) => (existsSync(recordOf(suite)) ? readJson(recordOf(suite)) : []);
 
 /** @param {readonly string[]} suites */

@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { readJson } from "./commands.mjs";
+import { readJson } from "./commands.ts";
 
 // Uses `import.meta.url`, the only property that tsup preserves when it bundles its configuration into another folder.
 export const packages = fileURLToPath(new URL("../packages", import.meta.url));

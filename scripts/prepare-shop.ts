@@ -1,8 +1,8 @@
 // @ts-check
 /** Installs and builds what examples/ticket-shop needs. */
-import { build } from "./build.mjs";
-import { main } from "./commands.mjs";
-import { install } from "./install.mjs";
+import { build } from "./build.ts";
+import { main } from "./commands.ts";
+import { install } from "./install.ts";
 
 await main(async () => {
   await install();

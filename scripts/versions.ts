@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 
 /**
  * The machine's own etcd takes the place of one that is missing.
- * @param {import("./suites.mjs").Suite} suite
+ * @param {import("./suites.ts").Suite} suite
  * @returns {{ env: NodeJS.ProcessEnv, used: string, missing: string[] }} used: the versions that the programs report
  */
 export function versionsFor({ etcd }) {

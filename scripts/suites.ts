@@ -1,15 +1,15 @@
 // @ts-check
 /** The test suites, in the order in which they run. Each is a mode of Vitest. See test/README.md. */
 import { join } from "node:path";
-import { root } from "./commands.mjs";
+import { root } from "./commands.ts";
 
-/** @typedef {import("./test-tags.mjs").TestFile} TestFile */
+/** @typedef {import("./test-tags.ts").TestFile} TestFile */
 
 /**
  * @typedef {object} Suite
  * @property {string} name
  * @property {"ci" | "release"} group `npm run test:ci` or `npm run test:release`
- * @property {(file: TestFile) => boolean} selects whether it runs a file. See test-tags.mjs.
+ * @property {(file: TestFile) => boolean} selects whether it runs a file. See test-tags.ts.
  * @property {number} workers files that run concurrently, chosen for two cores
  * @property {boolean} isIsolated whether each file gets a new process, which costs a second or two of CPU time
  * @property {Readonly<Record<string, string>>} [env] variables for its tests
@@ -19,7 +19,7 @@ import { root } from "./commands.mjs";
  * @property {number} minutesMax after which the suite is considered hung
  */
 
-/** Whether a file has one of the tags. @param {TestFile} file @param {readonly import("./test-tags.mjs").Tag[]} tags */
+/** Whether a file has one of the tags. @param {TestFile} file @param {readonly import("./test-tags.ts").Tag[]} tags */
 const has = (file, ...tags) => tags.some((tag) => file.tags.includes(tag));
 
 /** @param {TestFile} file @param {readonly string[]} folders */
@@ -71,7 +71,7 @@ const CONTRACT = {
 
 /** @type {readonly Suite[]} */
 export const SUITES = [
-  { ...QUICK, command: ["node", "scripts/beside-member.mjs"] },
+  { ...QUICK, command: ["node", "scripts/beside-member.ts"] },
   { ...NODE_ONLY, name: "slow", selects: (file) => NODE_ONLY.selects(file) && has(file, "slow") },
   { ...CONTRACT, etcd: "3.5" },
   {
@@ -194,7 +194,7 @@ export const recordOf = (suite) => join(root, `.cache/test-runs/${suite}.json`);
 
 /**
  * @param {Suite} suite
- * @param {readonly string[]} failures the lines `failed: …` of test-summary.mjs
+ * @param {readonly string[]} failures the lines `failed: …` of test-summary.ts
  */
 export function repeatCommandsOf({ name, command = [] }, failures) {
   const vitest = command.includes("vitest") ? command.join(" ") : `npx vitest run --mode ${name}`;

@@ -1,13 +1,13 @@
 // @ts-check
 /**
- * `node scripts/beside-member.mjs`: runs `npm start`, and then `npm test` while the member is still
+ * `node scripts/beside-member.ts`: runs `npm start`, and then `npm test` while the member is still
  * running, as a reader of the README does. Only the ports differ, because the defaults may be in use.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailed, main, root, runNpm } from "./commands.mjs";
+import { CommandFailed, main, root, runNpm } from "./commands.ts";
 
 const DATA = join(root, "conclave.data");
 const FREE_PORTS = ["client", "peer"].map((side) => `--listen-${side}-urls=http://127.0.0.1:0`);

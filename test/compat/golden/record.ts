@@ -11,10 +11,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { CommandFailed, main, readJson, root } from "../../../scripts/commands.mjs";
-import { FORMAT_KINDS, releaseIndex } from "../../support/releases.mjs";
-import { addRecording } from "./recorder/add-recording.mjs";
-import { PARTS, recordParts } from "./recorder/parts.mjs";
+import { CommandFailed, main, readJson, root } from "../../../scripts/commands.ts";
+import { FORMAT_KINDS, releaseIndex } from "../../support/releases.ts";
+import { addRecording } from "./recorder/add-recording.ts";
+import { PARTS, recordParts } from "./recorder/parts.ts";
 
 function parseOptions() {
   try {

@@ -3,8 +3,8 @@
 import { rmSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
 import { build } from "esbuild";
-import { CommandFailed, root, run } from "../../../../scripts/commands.mjs";
-import { recordFencing, recordRedlockAdapter, recordSdk } from "./sdk.mjs";
+import { CommandFailed, root, run } from "../../../../scripts/commands.ts";
+import { recordFencing, recordRedlockAdapter, recordSdk } from "./sdk.ts";
 
 export const PARTS = ["alone", "cluster", "backups", "offered", "sdk", "redlock", "fencing"];
 

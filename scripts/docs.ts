@@ -2,8 +2,8 @@
 /** `npm run docs [-- DIRECTORY]`: builds the documentation site with the API reference, by default into `api-docs`. A broken link is a failure. */
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { main, root } from "./commands.mjs";
-import { install } from "./install.mjs";
+import { main, root } from "./commands.ts";
+import { install } from "./install.ts";
 
 await main(async () => {
   const out = resolve(process.argv[2] ?? join(root, "api-docs"));

@@ -3,7 +3,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { root } from "./commands.mjs";
+import { root } from "./commands.ts";
 
 /** The polling interval of a waiting process. Milliseconds. */
 const RETRY_MS = 100;

@@ -7,12 +7,12 @@
  * On Windows, only the portable tests run.
  */
 import { relative } from "node:path";
-import { build } from "./build.mjs";
-import { CommandFailed, main, root, run, runNpm } from "./commands.mjs";
-import { PUBLISHED } from "./entries.mjs";
-import { install } from "./install.mjs";
-import { NODE_ONLY, PORTABLE_FOLDERS } from "./suites.mjs";
-import { TOPICS, testFiles } from "./test-tags.mjs";
+import { build } from "./build.ts";
+import { CommandFailed, main, root, run, runNpm } from "./commands.ts";
+import { PUBLISHED } from "./entries.ts";
+import { install } from "./install.ts";
+import { NODE_ONLY, PORTABLE_FOLDERS } from "./suites.ts";
+import { TOPICS, testFiles } from "./test-tags.ts";
 
 /** @param {string} script of package.json */
 async function check(script) {
@@ -21,7 +21,7 @@ async function check(script) {
   console.log(`passed: npm run ${script}`);
 }
 
-/** @typedef {import("./test-tags.mjs").TestFile} TestFile */
+/** @typedef {import("./test-tags.ts").TestFile} TestFile */
 
 /** Replaces each `--topic TOPIC` with the paths of its files. @param {readonly string[]} args @param {readonly TestFile[]} files */
 function withFilesOfTopics(args, files) {

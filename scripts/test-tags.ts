@@ -5,7 +5,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "./commands.mjs";
+import { root } from "./commands.ts";
 
 /** What a file tests. It has one or more of these. */
 export const TOPICS = {

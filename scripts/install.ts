@@ -2,9 +2,9 @@
 /** Installs dependencies with the pnpm version that package.json pins, if they have changed since the last installation. */
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailed, readJson, root, runNpm } from "./commands.mjs";
-import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
-import { withLock } from "./lock.mjs";
+import { CommandFailed, readJson, root, runNpm } from "./commands.ts";
+import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.ts";
+import { withLock } from "./lock.ts";
 
 /** Covers every file that determines the contents of node_modules. @param {string} folder */
 function installFingerprint(folder) {

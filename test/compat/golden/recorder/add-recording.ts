@@ -2,12 +2,12 @@
 /** Adds recorded files to the index. */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { filesIn } from "../../../support/releases.mjs";
+import { filesIn } from "../../../support/releases.ts";
 
 /**
  * Appends a recording, and stores those of its files that differ from the previous release's.
- * @param {import("../../../support/releases.mjs").ReleaseIndex} index is outdated afterwards
- * @param {Omit<import("../../../support/releases.mjs").Recording, "unchanged">} recording with a version that the index does not list
+ * @param {import("../../../support/releases.ts").ReleaseIndex} index is outdated afterwards
+ * @param {Omit<import("../../../support/releases.ts").Recording, "unchanged">} recording with a version that the index does not list
  * @param {string} recorded the folder with all its files
  */
 export function addRecording(index, recording, recorded) {

@@ -102,7 +102,7 @@ function byReason(skips) {
   return [...new Set(reasons)].map((reason) => `${reason} (${countOf(reason)})`);
 }
 
-/** @param {import("vitest/node").TestModule} module @returns {import("./suites.mjs").FileRecord} */
+/** @param {import("vitest/node").TestModule} module @returns {import("./suites.ts").FileRecord} */
 function fileRecordOf(module) {
   const { setupDuration, collectDuration, duration } = module.diagnostic();
   return {
@@ -117,7 +117,7 @@ function fileRecordOf(module) {
   };
 }
 
-/** One line, which test-all.mjs repeats at its end. @param {string} name @param {{ message: string } | undefined} error */
+/** One line, which test-all.ts repeats at its end. @param {string} name @param {{ message: string } | undefined} error */
 function failureOf(name, error) {
   const reason = String(error?.message ?? "the test did not finish");
   return `failed: ${name}: ${reason.replace(/\s+/g, " ").slice(0, 500)}`;

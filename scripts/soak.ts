@@ -8,8 +8,8 @@ import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
-import { CommandFailed, main, root, run } from "./commands.mjs";
-import { testFiles } from "./test-tags.mjs";
+import { CommandFailed, main, root, run } from "./commands.ts";
+import { testFiles } from "./test-tags.ts";
 
 /** Seeds of the simulation in one round. Count. */
 const SIMULATED_SEEDS = 200;
@@ -46,7 +46,7 @@ async function runTests(paths, seed) {
   const commandOf = (/** @type {readonly string[]} */ some) =>
     `CONCLAVE_SEED=${seed} npx vitest run ${some.join(" ")}`;
   console.log(commandOf(paths));
-  const reporters = ["--reporter=default", "--reporter=./scripts/test-summary.mjs"];
+  const reporters = ["--reporter=default", "--reporter=./scripts/test-summary.ts"];
   const args = ["node_modules/vitest/vitest.mjs", "run", ...reporters, ...paths];
   const env = { ...process.env, CONCLAVE_SEED: String(seed) };
   const { code, output } = await run(process.execPath, args, { env, isQuiet: true });

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * `node pause-descendants.mjs PID PAUSE_MS PERIOD_MS` stops the descendants of a process periodically, until its standard input ends.
+ * `node pause-descendants.ts PID PAUSE_MS PERIOD_MS` stops the descendants of a process periodically, until its standard input ends.
  *
  * Tests also stop and continue their own children. Parents are therefore stopped first and continued last: while a child is paused, its parent
  * cannot signal it, or see that it is stopped.

@@ -2,7 +2,7 @@
 /** The licenses of third-party code that is copied into a build must be distributed with it. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, relative, sep } from "node:path";
-import { root } from "./commands.mjs";
+import { root } from "./commands.ts";
 
 /**
  * Writes the file `LICENSES`, unless there is no third-party code.

@@ -6,8 +6,8 @@
 import { cpSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import { root } from "./commands.mjs";
-import { writeLicenses } from "./licenses.mjs";
+import { root } from "./commands.ts";
+import { writeLicenses } from "./licenses.ts";
 
 /** @param {string} target the folder to create; `index.cjs` in it exports `Level` */
 export async function copyLevel(target) {

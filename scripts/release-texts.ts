@@ -1,6 +1,6 @@
 // @ts-check
 /** The names of a release, and the texts that contain them. */
-import { CommandFailed } from "./commands.mjs";
+import { CommandFailed } from "./commands.ts";
 
 /**
  * @typedef {object} Release

@@ -1,11 +1,11 @@
 // @ts-check
 /**
- * `node scripts/release.mjs STEP …`: turns a version tag into a release. See docs/inside/releasing.md.
+ * `node scripts/release.ts STEP …`: turns a version tag into a release. See docs/inside/releasing.md.
  * Names and URLs come from the variables of GitHub Actions. After a failure, all steps can be run again.
  */
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { CommandFailed, main, readJson, root, run } from "./commands.mjs";
+import { CommandFailed, main, readJson, root, run } from "./commands.ts";
 import {
   checkReadme,
   isPrerelease,
@@ -13,9 +13,9 @@ import {
   refusalOf,
   releaseOf,
   withImage,
-} from "./release-texts.mjs";
+} from "./release-texts.ts";
 
-/** @typedef {import("./release-texts.mjs").Release} Release */
+/** @typedef {import("./release-texts.ts").Release} Release */
 
 const FOLDER = join(root, ".cache/release");
 const NOTES = join(FOLDER, "notes.md");

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
-import { siblingPathOf } from "../entries.mjs";
+import { siblingPathOf } from "../entries.ts";
 
 /** @typedef {{ start: number, end: number, text: string }} Edit */
 

@@ -1,19 +1,19 @@
 // @ts-check
 /**
- * `node scripts/build.mjs [--install] [--types] [client] [server] [testing]`: builds the named packages, or all published ones, if their
+ * `node scripts/build.ts [--install] [--types] [client] [server] [testing]`: builds the named packages, or all published ones, if their
  * sources have changed. --install installs dependencies first, and --types also generates declarations.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { CommandFailed, main, readJson, root, run } from "./commands.mjs";
-import { builtEntries, PUBLISHED } from "./entries.mjs";
-import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
-import { install } from "./install.mjs";
-import { writeLicenses } from "./licenses.mjs";
-import { withLock } from "./lock.mjs";
-import { copyLevel } from "./prebuilt-level.mjs";
-import { sources } from "./sources.mjs";
+import { CommandFailed, main, readJson, root, run } from "./commands.ts";
+import { builtEntries, PUBLISHED } from "./entries.ts";
+import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.ts";
+import { install } from "./install.ts";
+import { writeLicenses } from "./licenses.ts";
+import { withLock } from "./lock.ts";
+import { copyLevel } from "./prebuilt-level.ts";
+import { sources } from "./sources.ts";
 
 /** The inputs of the bundles. All three packages share one fingerprint, because a build takes only two seconds. */
 const SOURCES = [
@@ -83,7 +83,7 @@ async function writeDeclarations() {
 }
 
 // Loaded on demand, because they import TypeScript and esbuild, which may not be installed yet.
-const declarationEditor = () => import("./after-install/published-declarations.mjs");
+const declarationEditor = () => import("./after-install/published-declarations.ts");
 const commonJs = () => import("./after-install/commonjs.ts");
 
 /** @param {string} name */

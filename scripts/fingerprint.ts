@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { root } from "./commands.mjs";
+import { root } from "./commands.ts";
 
 /**
  * Hashes the names and contents of the given files, and of all files in the given folders. Modification times are ignored, because a

@@ -1,4 +1,4 @@
-// Writes the files that derive from others: node examples/deploy/generate.mjs.
+// Writes the files that derive from others: node examples/deploy/generate.ts.
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
@@ -10,7 +10,7 @@ export function generatedFiles() {
   const alerts = readFileSync(pathOf("prometheus-alerts.yaml"), "utf8");
   return {
     // A chart can read only its own files.
-    [pathOf("chart/files/alerts.yaml")]: `# Copied by examples/deploy/generate.mjs.\n${alerts}`,
+    [pathOf("chart/files/alerts.yaml")]: `# Copied by examples/deploy/generate.ts.\n${alerts}`,
   };
 }
 

@@ -1,7 +1,7 @@
 // @ts-check
 /** The entry points of the build. Each is declared in its package's `exports`, with its source as "conclave-source". */
 import { join, posix } from "node:path";
-import { readJson, root } from "./commands.mjs";
+import { readJson, root } from "./commands.ts";
 
 /**
  * The packages that are built. Only the root package is published, and it offers each as
