@@ -1,7 +1,7 @@
-// @ts-check
 /**
  * `node scripts/beside-member.ts`: runs `npm start`, and then `npm test` while the member is still
- * running, as a reader of the README does. Only the ports differ, because the defaults may be in use.
+ * running, as a reader of the README does. Only the ports differ, because the defaults may be in
+ * use.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,11 +1,13 @@
-// @ts-check
 /**
- * `node scripts/build.ts [--install] [--types] [client] [server] [testing]`: builds the named packages, or all published ones, if their
- * sources have changed. --install installs dependencies first, and --types also generates declarations.
+ * `node scripts/build.ts [--install] [--types] [client] [server] [testing]`: builds the named
+ * packages, or all published ones, if their sources have changed. --install installs dependencies
+ * first, and --types also generates declarations.
  */
+
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import type { Metafile } from "esbuild";
 import { CommandFailed, main, readJson, root, run } from "./commands.ts";
 import { builtEntries, PUBLISHED } from "./entries.ts";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.ts";
@@ -15,7 +17,10 @@ import { withLock } from "./lock.ts";
 import { copyLevel } from "./prebuilt-level.ts";
 import { sources } from "./sources.ts";
 
-/** The inputs of the bundles. All three packages share one fingerprint, because a build takes only two seconds. */
+/**
+ * The inputs of the bundles. All three packages share one fingerprint, because a build takes only
+ * two seconds.
+ */
 const SOURCES = [
   ...readdirSync(join(root, "packages")).flatMap((name) =>
     ["src", "package.json", "tsup.config.ts"].map((file) => `packages/${name}/${file}`),
@@ -29,14 +34,11 @@ const SOURCES = [
  */
 const NODE_EXECUTABLE = '#!/usr/bin/env node\nimport "./cli.js";\n';
 
-/**
- * @param {readonly string[]} names
- * @param {{ hasTypes: boolean }} options
- * @returns {Promise<void>}
- */
-export async function build(names, { hasTypes }) {
-  /** @param {string} name */
-  const isBuilt = (name) => {
+export async function build(
+  names: readonly string[],
+  { hasTypes }: { hasTypes: boolean },
+): Promise<void> {
+  const isBuilt = (name: string) => {
     const { code, types } = stampsOf(name);
     return isStamped(hasTypes ? types : code, fingerprint);
   };
@@ -50,13 +52,14 @@ export async function build(names, { hasTypes }) {
   });
 }
 
-/** @param {string} name */
-function stampsOf(name) {
+function stampsOf(name: string) {
   const dist = join(root, "packages", name, "dist");
   return { code: join(dist, ".built"), types: join(dist, ".built-types") };
 }
 
-/** Writes a declaration file for every source file. tsup then bundles those that a package needs. */
+/**
+ * Writes a declaration file for every source file. tsup then bundles those that a package needs.
+ */
 async function writeDeclarations() {
   const project = join(root, ".cache/tsconfig.json");
   const settings = {
@@ -86,8 +89,7 @@ async function writeDeclarations() {
 const declarationEditor = () => import("./after-install/published-declarations.ts");
 const commonJs = () => import("./after-install/commonjs.ts");
 
-/** @param {string} name */
-async function finishDeclarations(name) {
+async function finishDeclarations(name: string) {
   const { locateSiblings, restoreTypeExports } = await declarationEditor();
   const { declareForCommonJs } = await commonJs();
   for (const [file, source] of Object.entries(builtEntries(name))) {
@@ -99,8 +101,7 @@ async function finishDeclarations(name) {
   }
 }
 
-/** @param {string} name @param {boolean} hasTypes @param {string} fingerprint */
-async function bundle(name, hasTypes, fingerprint) {
+async function bundle(name: string, hasTypes: boolean, fingerprint: string) {
   const cwd = join(root, "packages", name);
   rmSync(join(cwd, "dist"), { recursive: true, force: true });
   const tsup = join(root, "node_modules/tsup/dist/cli-default.js");
@@ -118,11 +119,10 @@ async function bundle(name, hasTypes, fingerprint) {
 }
 
 /**
- * Prepares the output of tsup for publishing. Source maps stay on disk for the profiler, but are not published, so no file may
- * refer to one.
- * @param {string} name @param {string} dist
+ * Prepares the output of tsup for publishing. Source maps stay on disk for the profiler, but are
+ * not published, so no file may refer to one.
  */
-async function finish(name, dist) {
+async function finish(name: string, dist: string) {
   const bundled = takeBundledFiles(dist);
   const files = readdirSync(dist).filter((file) => !file.endsWith(".map"));
   for (const file of files) {
@@ -145,13 +145,11 @@ async function finish(name, dist) {
 
 /**
  * Reads and removes esbuild's metafile.
- * @param {string} dist
- * @returns {string[]} the absolute paths of the files whose code is in the build
+ * @returns the absolute paths of the files whose code is in the build
  */
-function takeBundledFiles(dist) {
+function takeBundledFiles(dist: string): string[] {
   const path = join(dist, "metafile-esm.json");
-  /** @type {import("esbuild").Metafile} */
-  const { outputs } = readJson(path);
+  const { outputs }: Metafile = readJson(path);
   rmSync(path);
   return Object.values(outputs)
     .flatMap(({ inputs }) => Object.entries(inputs))

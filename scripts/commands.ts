@@ -1,45 +1,43 @@
-// @ts-check
 /** Shared by the scripts: the repository root, child processes, and readable errors. */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import manifest from "../package.json" with { type: "json" };
 
 /** The root of the repository. */
 export const root = fileURLToPath(new URL("..", import.meta.url));
 
-/** @param {string} path @returns {any} */
-export const readJson = (path) => JSON.parse(readFileSync(path, "utf8"));
-
-// npm only warns about `engines`, and an older Node would fail with an error that names no cause.
-const needed = Number(/\d+/.exec(manifest.engines.node));
-if (Number.parseInt(process.versions.node, 10) < needed) {
-  process.stderr.write(`Conclave needs Node.js ${needed} or later; this is ${process.version}\n`);
-  process.exit(1);
-}
+export const readJson = (path: string) => JSON.parse(readFileSync(path, "utf8"));
 
 /** A failed command. `output` is its output, if that has not been shown yet. */
 export class CommandFailed extends Error {
-  /** @param {string} message @param {string} [output] */
-  constructor(message, output = "") {
+  readonly output: string;
+
+  constructor(message: string, output = "") {
     super(message);
     this.output = output;
   }
 }
 
+interface RunOptions {
+  readonly cwd?: string;
+  readonly env?: NodeJS.ProcessEnv;
+  /** Whether the output is returned instead of shown. */
+  readonly isQuiet?: boolean;
+}
+
 /**
  * Runs a command and waits for it to exit.
- * @param {string} command
- * @param {readonly string[]} args
- * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, isQuiet?: boolean }} [options] isQuiet: the output is returned, not shown
- * @returns {Promise<{ code: number, output: string }>} code: 1 if a signal terminated the command
+ * @returns code: 1 if a signal terminated the command
  */
-export function run(command, args, { cwd = root, env = process.env, isQuiet = false } = {}) {
+export function run(
+  command: string,
+  args: readonly string[],
+  { cwd = root, env = process.env, isQuiet = false }: RunOptions = {},
+): Promise<{ code: number; output: string }> {
   return new Promise((resolve, reject) => {
     const stdio = isQuiet ? "pipe" : "inherit";
     const child = spawn(command, args, { cwd, env, stdio: ["ignore", stdio, stdio] });
-    /** @type {Buffer[]} */
-    const output = [];
+    const output: Buffer[] = [];
     child.stdout?.on("data", (chunk) => output.push(chunk));
     child.stderr?.on("data", (chunk) => output.push(chunk));
     child.once("error", reject);
@@ -51,20 +49,18 @@ export function run(command, args, { cwd = root, env = process.env, isQuiet = fa
 
 /**
  * Like {@link run}, for npm and npx. On Windows these are batch files, which only cmd can start.
- * @param {"npm" | "npx"} command
- * @param {readonly string[]} args without characters that are special to cmd
- * @param {Parameters<typeof run>[2]} [options]
+ * @param args without characters that are special to cmd
  */
-export function runNpm(command, args, options) {
+export function runNpm(command: "npm" | "npx", args: readonly string[], options?: RunOptions) {
   if (process.platform !== "win32") return run(command, args, options);
   return run(process.env.ComSpec ?? "cmd.exe", ["/d", "/c", command, ...args], options);
 }
 
 /**
- * Runs the body of a script. A failed command is reported without a stack trace, and the script exits with 1.
- * @param {() => Promise<void>} body
+ * Runs the body of a script. A failed command is reported without a stack trace, and the script
+ * exits with 1.
  */
-export async function main(body) {
+export async function main(body: () => Promise<void>) {
   try {
     await body();
   } catch (error) {

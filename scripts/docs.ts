@@ -1,5 +1,7 @@
-// @ts-check
-/** `npm run docs [-- DIRECTORY]`: builds the documentation site with the API reference, by default into `api-docs`. A broken link is a failure. */
+/**
+ * `npm run docs [-- DIRECTORY]`: builds the documentation site with the API reference, by default
+ * into `api-docs`. A broken link is a failure.
+ */
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { main, root } from "./commands.ts";

@@ -1,5 +1,7 @@
-// @ts-check
-/** The entry points of the build. Each is declared in its package's `exports`, with its source as "conclave-source". */
+/**
+ * The entry points of the build. Each is declared in its package's `exports`, with its source as
+ * "conclave-source".
+ */
 import { join, posix } from "node:path";
 import { readJson, root } from "./commands.ts";
 
@@ -9,16 +11,20 @@ import { readJson, root } from "./commands.ts";
  */
 export const PUBLISHED = ["client", "server", "testing"];
 
-/** The file of an entry below `dist`, without its extension. @param {string} entry */
-const fileOf = (entry) => (entry === "." ? "index" : entry.slice(2));
+/** The `package.json` of a folder in `packages`. */
+export interface Manifest {
+  readonly name: string;
+  readonly exports: Readonly<Record<string, string | { readonly "conclave-source": string }>>;
+}
+
+/** The file of an entry below `dist`, without its extension. */
+const fileOf = (entry: string) => (entry === "." ? "index" : entry.slice(2));
 
 /**
  * The entries of a package that are built, each with its source. An entry that is only a path is
  * for this repository's tests.
- * @param {{ exports: Record<string, any> }} manifest
- * @returns {[entry: string, source: string][]}
  */
-function sourcesOf({ exports }) {
+function sourcesOf({ exports }: Manifest): [entry: string, source: string][] {
   return Object.entries(exports).flatMap(([entry, target]) =>
     typeof target === "string" ? [] : [[entry, target["conclave-source"]]],
   );
@@ -26,10 +32,9 @@ function sourcesOf({ exports }) {
 
 /**
  * Maps each output file to its source, relative to `packages`.
- * @param {string} folder of the package
- * @returns {Record<string, string>}
+ * @param folder of the package
  */
-export function builtEntries(folder) {
+export function builtEntries(folder: string): Record<string, string> {
   const entries = sourcesOf(readJson(join(root, "packages", folder, "package.json")));
   return Object.fromEntries(
     entries.map(([entry, source]) => [fileOf(entry), posix.join(folder, source)]),
@@ -39,9 +44,9 @@ export function builtEntries(folder) {
 /**
  * How one build imports an entry of another, whose name does not exist where `conclave` is
  * installed.
- * @param {string} name such as `@conclave/client/simulation`
+ * @param name such as `@conclave/client/simulation`
  */
-export function siblingPathOf(name) {
+export function siblingPathOf(name: string) {
   const [, folder, file = "index"] = name.split("/");
   return `../../${folder}/dist/${file}.js`;
 }

@@ -1,13 +1,15 @@
-// @ts-check
-/** Installs dependencies with the pnpm version that package.json pins, if they have changed since the last installation. */
+/**
+ * Installs dependencies with the pnpm version that package.json pins, if they have changed since
+ * the last installation.
+ */
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailed, readJson, root, runNpm } from "./commands.ts";
+import { CommandFailed, main, readJson, root, runNpm } from "./commands.ts";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.ts";
 import { withLock } from "./lock.ts";
 
-/** Covers every file that determines the contents of node_modules. @param {string} folder */
-function installFingerprint(folder) {
+/** Covers every file that determines the contents of node_modules. */
+function installFingerprint(folder: string) {
   if (folder !== ".") {
     const files = ["package.json", "pnpm-lock.yaml", "pnpm-workspace.yaml"];
     return fingerprintOf(files.map((file) => `${folder}/${file}`));
@@ -18,8 +20,9 @@ function installFingerprint(folder) {
 }
 
 /**
- * Removes `NODE_EXTRA_CA_CERTS` from the environment of child processes, except package managers, whose registry may need it. With that
- * variable, Node parses all root certificates at startup, which takes a tenth of a second of CPU time.
+ * Removes `NODE_EXTRA_CA_CERTS` from the environment of child processes, except package managers,
+ * whose registry may need it. With that variable, Node parses all root certificates at startup,
+ * which takes a tenth of a second of CPU time.
  */
 export function keepExtraCertificatesForPackageManagers() {
   const { NODE_EXTRA_CA_CERTS } = process.env;
@@ -29,11 +32,10 @@ export function keepExtraCertificatesForPackageManagers() {
 }
 
 /**
- * The environment for a package manager that runs under npm, without the variables in which npm passes on its own settings.
- * CI keeps pnpm from prompting and from redrawing lines.
- * @returns {NodeJS.ProcessEnv}
+ * The environment for a package manager that runs under npm, without the variables in which npm
+ * passes on its own settings. CI keeps pnpm from prompting and from redrawing lines.
  */
-export function packageManagerEnvironment() {
+export function packageManagerEnvironment(): NodeJS.ProcessEnv {
   const own = Object.entries(process.env).filter(
     ([name]) => !/^npm_(config|package|lifecycle)_/i.test(name),
   );
@@ -47,10 +49,15 @@ export function packageManagerEnvironment() {
 
 /**
  * pnpm is run through npx, so that only Node and git are required.
- * @param {"." | "site" | `test/compat/${"hosts" | "postgresql" | "stores"}/programs` | "examples/ticket-shop"} [folder]
- * all but the first are workspaces of their own, installed only by their users
+ * @param folder all but the first are workspaces of their own, installed only by their users
  */
-export async function install(folder = ".") {
+export async function install(
+  folder:
+    | "."
+    | "site"
+    | `test/compat/${"hosts" | "postgresql" | "stores"}/programs`
+    | "examples/ticket-shop" = ".",
+) {
   const stamp = join(root, folder, "node_modules/.conclave-installed");
   if (isStamped(stamp, installFingerprint(folder))) return;
   await withLock("install", async () => {
@@ -77,3 +84,5 @@ export async function install(folder = ".") {
 function provideExec() {
   writeFileSync(join(root, "node_modules/.bin/exec.cmd"), "@%*\r\n");
 }
+
+if (import.meta.main) await main(install);

@@ -1,5 +1,7 @@
-// @ts-check
-/** Serializes installations and builds when several members are started from one clone at the same time. */
+/**
+ * Serializes installations and builds when several members are started from one clone at the same
+ * time.
+ */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -12,13 +14,12 @@ const RETRY_MS = 100;
  * Runs `body` while no other process holds the named lock. The lock of a dead process is taken
  * over. Two waiters that find the same dead owner at the same time may both acquire it, which is
  * harmless: they build the same output from the same sources.
- * @template T
- * @param {string} name
- * @param {() => Promise<T>} body
- * @param {string} [directory]
- * @returns {Promise<T>}
  */
-export async function withLock(name, body, directory = join(root, ".cache")) {
+export async function withLock<T>(
+  name: string,
+  body: () => Promise<T>,
+  directory = join(root, ".cache"),
+): Promise<T> {
   const path = join(directory, `${name}.lock`);
   mkdirSync(directory, { recursive: true });
   while (!tryTake(path)) await delay(RETRY_MS);
@@ -29,8 +30,7 @@ export async function withLock(name, body, directory = join(root, ".cache")) {
   }
 }
 
-/** @param {string} path */
-function tryTake(path) {
+function tryTake(path: string) {
   try {
     writeFileSync(path, String(process.pid), { flag: "wx" });
     return true;
@@ -41,9 +41,8 @@ function tryTake(path) {
   return false;
 }
 
-/** @param {string} path */
-function ownerIsGone(path) {
-  let owner;
+function ownerIsGone(path: string) {
+  let owner: number;
   try {
     owner = Number(readFileSync(path, "utf8"));
   } catch (error) {
@@ -59,5 +58,4 @@ function ownerIsGone(path) {
   }
 }
 
-/** @param {unknown} error */
-const codeOf = (error) => /** @type {NodeJS.ErrnoException} */ (error).code;
+const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code;

@@ -1,7 +1,7 @@
-// @ts-check
 /**
- * Copies `level` and its prebuilt binaries into the built server. As a dependency it would bring an install script, which pnpm
- * refuses to install without an allowlist, although the script only checks that a prebuilt binary exists.
+ * Copies `level` and its prebuilt binaries into the built server. As a dependency it would bring an
+ * install script, which pnpm refuses to install without an allowlist, although the script only
+ * checks that a prebuilt binary exists.
  */
 import { cpSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -9,8 +9,8 @@ import { dirname, join } from "node:path";
 import { root } from "./commands.ts";
 import { writeLicenses } from "./licenses.ts";
 
-/** @param {string} target the folder to create; `index.cjs` in it exports `Level` */
-export async function copyLevel(target) {
+/** @param target the folder to create; `index.cjs` in it exports `Level` */
+export async function copyLevel(target: string) {
   const { build } = await import("esbuild"); // installed by now
   const level = createRequire(import.meta.url).resolve("level");
   const native = dirname(createRequire(level).resolve("classic-level"));

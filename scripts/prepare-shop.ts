@@ -1,4 +1,3 @@
-// @ts-check
 /** Installs and builds what examples/ticket-shop needs. */
 import { build } from "./build.ts";
 import { main } from "./commands.ts";

@@ -1,20 +1,22 @@
-// @ts-check
 /** The names of a release, and the texts that contain them. */
 import { CommandFailed } from "./commands.ts";
 
-/**
- * @typedef {object} Release
- * @property {string} name of the npm package
- * @property {string} version
- * @property {string} commit
- * @property {string} url of the repository
- * @property {string} image without its tag
- */
+export interface Release {
+  /** Of the npm package. */
+  readonly name: string;
+  readonly version: string;
+  readonly commit: string;
+  /** Of the repository. */
+  readonly url: string;
+  /** Without its tag. */
+  readonly image: string;
+}
 
-/** @param {{ name: string, version: string }} manifest @param {NodeJS.ProcessEnv} env @returns {Release} */
-export function releaseOf({ name, version }, env) {
-  /** @param {string} variable */
-  const read = (variable) => {
+export function releaseOf(
+  { name, version }: { name: string; version: string },
+  env: NodeJS.ProcessEnv,
+): Release {
+  const read = (variable: string) => {
     const value = env[variable];
     if (!value) throw new CommandFailed(`${variable} is not set; the release workflow sets it`);
     return value;
@@ -29,15 +31,14 @@ export function releaseOf({ name, version }, env) {
   return { name, version, commit: read("GITHUB_SHA"), url, image };
 }
 
-/** A prerelease is installed only by those who ask for it. @param {Release} release */
-export const isPrerelease = ({ version }) => version.includes("-");
+/** A prerelease is installed only by those who ask for it. */
+export const isPrerelease = ({ version }: Release) => version.includes("-");
 
 /**
  * npm shows the README of the published package, which cannot be corrected afterwards.
- * @param {string} readme @param {Release} release
  * @throws if it still has the placeholder, or its command does not install this release from npm
  */
-export function checkReadme(readme, release) {
+export function checkReadme(readme: string, release: Release) {
   if (readme.includes("<this repository>")) {
     throw new CommandFailed(`replace <this repository> in README.md with ${release.url}`);
   }
@@ -49,8 +50,8 @@ export function checkReadme(readme, release) {
   );
 }
 
-/** The changelog's section for a release, with links that work outside the repository. @param {string} changelog @param {Release} release */
-export function notesOf(changelog, { version, url }) {
+/** The changelog's section for a release, with links that work outside the repository. */
+export function notesOf(changelog: string, { version, url }: Release) {
   const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
   if (section === undefined) throw new CommandFailed(`CHANGELOG.md has no heading "## ${version}"`);
   if (/^## Unreleased$/m.test(changelog)) {
@@ -65,8 +66,11 @@ export function notesOf(changelog, { version, url }) {
   return `${notes.trim()}\n`;
 }
 
-/** What the owner can do if npm does not accept the package. @param {Release} release @param {string} tarball @param {readonly string[]} options of `npm publish` */
-export function refusalOf({ name, version }, tarball, options) {
+/**
+ * What the owner can do if npm does not accept the package.
+ * @param options of `npm publish`
+ */
+export function refusalOf({ name, version }: Release, tarball: string, options: readonly string[]) {
   return [
     `npm did not accept ${name}@${version}. Its reason is above, in the lines with "oidc" or "error".`,
     "If the version was published in the last 15 minutes, wait until npm shows it. Otherwise download",
@@ -76,8 +80,8 @@ export function refusalOf({ name, version }, tarball, options) {
   ].join("\n");
 }
 
-/** The chart's values, with the release's image as the default. @param {string} values @param {Release} release */
-export function withImage(values, { image, version }) {
+/** The chart's values, with the release's image as the default. */
+export function withImage(values: string, { image, version }: Release) {
   const unset = /^#.*\nimage:\n {2}repository: ""\n {2}tag: ""$/m;
   if (!unset.test(values)) throw new CommandFailed("values.yaml has no empty image to fill in");
   return values.replace(

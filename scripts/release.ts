@@ -1,11 +1,12 @@
-// @ts-check
 /**
- * `node scripts/release.ts STEP …`: turns a version tag into a release. See docs/inside/releasing.md.
- * Names and URLs come from the variables of GitHub Actions. After a failure, all steps can be run again.
+ * `node scripts/release.ts STEP …`: turns a version tag into a release. See
+ * docs/inside/releasing.md. Names and URLs come from the variables of GitHub Actions. After a
+ * failure, all steps can be run again.
  */
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { CommandFailed, main, readJson, root, run } from "./commands.ts";
+import type { Release } from "./release-texts.ts";
 import {
   checkReadme,
   isPrerelease,
@@ -14,8 +15,6 @@ import {
   releaseOf,
   withImage,
 } from "./release-texts.ts";
-
-/** @typedef {import("./release-texts.ts").Release} Release */
 
 const FOLDER = join(root, ".cache/release");
 const NOTES = join(FOLDER, "notes.md");
@@ -26,17 +25,14 @@ const PLATFORMS = ["linux/amd64", "linux/arm64"];
 /** For a repository that does not exist yet, ghcr.io answers "denied" or "403 Forbidden". */
 const ABSENT = /not found|(name|manifest) unknown|denied|403 Forbidden/i;
 
-/** @param {Release} release */
-const packageOf = ({ name, version }) =>
+const packageOf = ({ name, version }: Release) =>
   join(FOLDER, `${name.replace("@", "").replace("/", "-")}-${version}.tgz`);
-/** Helm's own name for it is also that of the npm tarball. @param {Release} release */
-const chartOf = ({ version }) => join(FOLDER, `conclave-chart-${version}.tgz`);
+/** Helm's own name for it is also that of the npm tarball. */
+const chartOf = ({ version }: Release) => join(FOLDER, `conclave-chart-${version}.tgz`);
 
-/** @param {Release} release */
-const chartsOf = ({ image }) => `oci://${image}/charts`;
+const chartsOf = ({ image }: Release) => `oci://${image}/charts`;
 
-/** @param {string} command @param {readonly string[]} args */
-async function succeed(command, ...args) {
+async function succeed(command: string, ...args: readonly string[]) {
   const { code } = await run(command, args);
   if (code !== 0) throw new CommandFailed(`${command} ${args[0]} exited with ${code}`);
 }
@@ -44,10 +40,9 @@ async function succeed(command, ...args) {
 /**
  * A published package cannot be replaced, so it ties the version to its commit. One that names no
  * commit is accepted, or its version could never get an image, a chart or notes.
- * @param {Release} release
  * @throws if it is from another commit, or the registry does not answer
  */
-async function isPublished({ name, version, commit }) {
+async function isPublished({ name, version, commit }: Release) {
   const spec = `${name}@${version}`;
   const { code, output } = await run("npm", ["view", spec, "version", "gitHead"], {
     isQuiet: true,
@@ -70,10 +65,10 @@ async function isPublished({ name, version, commit }) {
 
 /**
  * A version in the container registry may be in use, so it is never replaced.
- * @param {string} name @param {string} command @param {readonly string[]} args of a command that fails unless it exists
+ * @param args of a command that fails unless it exists
  * @throws if the registry does not answer
  */
-async function isInRegistry(name, command, ...args) {
+async function isInRegistry(name: string, command: string, ...args: readonly string[]) {
   const { code, output } = await run(command, args, { isQuiet: true });
   if (code === 0) console.log(`${name} is already published`);
   else if (!ABSENT.test(output)) {
@@ -82,24 +77,21 @@ async function isInRegistry(name, command, ...args) {
   return code === 0;
 }
 
-/** @param {Release} release */
-function hasImage({ image, version }) {
+function hasImage({ image, version }: Release) {
   const tag = `${image}:${version}`;
   return isInRegistry(tag, "docker", "buildx", "imagetools", "inspect", tag);
 }
 
-/** @param {Release} release */
-function hasChart(release) {
+function hasChart(release: Release) {
   const chart = `${chartsOf(release)}/conclave`;
   return isInRegistry(chart, "helm", "show", "chart", chart, `--version=${release.version}`);
 }
 
 /**
- * @param {Release} release
  * @returns the public files of its GitHub release, or null if there is none
  * @throws if GitHub does not answer
  */
-async function assetsOf({ version }) {
+async function assetsOf({ version }: Release) {
   const publicAssets = ["--json=isDraft,assets", "--jq=select(.isDraft | not) | .assets[].name"];
   const args = ["release", "view", `v${version}`, ...publicAssets];
   const { code, output } = await run("gh", args, { isQuiet: true });
@@ -108,8 +100,8 @@ async function assetsOf({ version }) {
   throw new CommandFailed(`cannot tell whether v${version} is released on GitHub`, output);
 }
 
-/** Builds the image from the package's tarball. @param {Release} release @param {readonly string[]} args */
-async function buildImage(release, ...args) {
+/** Builds the image from the package's tarball. */
+async function buildImage(release: Release, ...args: readonly string[]) {
   const tarball = packageOf(release);
   rmSync(BUILD_STAGE, { recursive: true, force: true });
   cpSync(tarball, join(BUILD_STAGE, "tmp", basename(tarball)));
@@ -118,8 +110,8 @@ async function buildImage(release, ...args) {
   await succeed("docker", "buildx", "build", ...inputs, source, ...args, ".");
 }
 
-/** npm verifies the provenance against `repository`, and resolves the README's links with it. @param {Release} release */
-async function packPackage({ url, commit }) {
+/** npm verifies the provenance against `repository`, and resolves the README's links with it. */
+async function packPackage({ url, commit }: Release) {
   const original = readFileSync(MANIFEST, "utf8");
   const origin = {
     repository: { type: "git", url: `git+${url}.git` },
@@ -135,8 +127,7 @@ async function packPackage({ url, commit }) {
   }
 }
 
-/** @param {Release} release */
-async function packChart(release) {
+async function packChart(release: Release) {
   const chart = join(FOLDER, "chart");
   cpSync(join(root, "examples/deploy/chart"), chart, { recursive: true });
   const values = join(chart, "values.yaml");
@@ -146,8 +137,7 @@ async function packChart(release) {
   renameSync(join(chart, `conclave-${release.version}.tgz`), chartOf(release));
 }
 
-/** @type {Record<string, (release: Release) => Promise<void>>} */
-const STEPS = {
+const STEPS: Record<string, (release: Release) => Promise<void>> = {
   /** Builds the notes, the chart and the package. Publishes nothing. */
   async pack(release) {
     checkReadme(readFileSync(join(root, "README.md"), "utf8"), release);

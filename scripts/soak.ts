@@ -1,14 +1,15 @@
-// @ts-check
 /**
- * `npm run soak -- [--minutes N] [--rounds N] [--from SEED] [--skip JOBS] [FILE | FOLDER …]`: runs the random tests with fresh seeds. A round
- * gives one seed to every seeded test file and 200 to the simulation, or one seed to each of the named files and the seeded files of the named folders.
- * It ends with the commands that replay the failures, and the one that continues the run. See test/README.md.
+ * `npm run soak -- [--minutes N] [--rounds N] [--from SEED] [--skip JOBS] [FILE | FOLDER …]`: runs
+ * the random tests with fresh seeds. A round gives one seed to every seeded test file and 200 to
+ * the simulation, or one seed to each of the named files and the seeded files of the named folders.
+ * It ends with the commands that replay the failures, and the one that continues the run. See
+ * test/README.md.
  */
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
-import { CommandFailed, main, root, run } from "./commands.ts";
+import { CommandFailed, main, root, run, runNpm } from "./commands.ts";
 import { testFiles } from "./test-tags.ts";
 
 /** Seeds of the simulation in one round. Count. */
@@ -22,28 +23,29 @@ const SEEDED = /\b(testSeeds?|chooseSeed)\(|\bsimulate\(\{(?![^}]*\bseed\b)|\/cu
 /** Stands for the simulation among the paths of test files. */
 const SIMULATION = "simulation";
 
-/**
- * @typedef {object} Outcome
- * @property {string} summary one line
- * @property {string} output
- * @property {readonly string[]} failed the paths of the job that failed
- * @property {readonly string[]} replays the commands that replay their failures
- */
+export interface Outcome {
+  /** One line. */
+  readonly summary: string;
+  readonly output: string;
+  /** The paths of the job that failed. */
+  readonly failed: readonly string[];
+  /** The commands that replay their failures. */
+  readonly replays: readonly string[];
+}
 
-/** @param {number} from @returns {Promise<Outcome>} */
-async function simulate(from) {
-  const command = `scripts/run.mjs sim --quiet --from ${from} --count ${SIMULATED_SEEDS}`;
-  console.log(`node ${command}`);
-  const { code, output } = await run(process.execPath, command.split(" "), { isQuiet: true });
+async function simulate(from: number): Promise<Outcome> {
+  const args = `run sim -- --quiet --from ${from} --count ${SIMULATED_SEEDS}`;
+  const command = `npm ${args}`;
+  console.log(command);
+  const { code, output } = await runNpm("npm", args.split(" "), { isQuiet: true });
   const summary = lastLineOf(output);
   if (code === 0) return { summary, output, failed: [], replays: [] };
   const printed = output.match(/(?<=FAILED\. replay: ).*/g);
-  return { summary, output, failed: [SIMULATION], replays: printed ?? [`node ${command}`] };
+  return { summary, output, failed: [SIMULATION], replays: printed ?? [command] };
 }
 
-/** @param {readonly string[]} paths @param {number} seed @returns {Promise<Outcome>} */
-async function runTests(paths, seed) {
-  const commandOf = (/** @type {readonly string[]} */ some) =>
+async function runTests(paths: readonly string[], seed: number): Promise<Outcome> {
+  const commandOf = (some: readonly string[]) =>
     `CONCLAVE_SEED=${seed} npx vitest run ${some.join(" ")}`;
   console.log(commandOf(paths));
   const reporters = ["--reporter=default", "--reporter=./scripts/test-summary.ts"];
@@ -58,21 +60,18 @@ async function runTests(paths, seed) {
   return { summary, output, failed, replays: failed.map((path) => commandOf([path])) };
 }
 
-/** @param {string} output */
-const lastLineOf = (output) => output.trim().split("\n").at(-1) ?? "";
+const lastLineOf = (output: string) => output.trim().split("\n").at(-1) ?? "";
 
 /**
- * The jobs of one round, each a list of paths. They are rotated by the first seed, so that short soaks do not all run the same files.
- * @param {readonly string[]} named
- * @param {number} from
+ * The jobs of one round, each a list of paths. They are rotated by the first seed, so that short
+ * soaks do not all run the same files.
  */
-function jobsOf(named, from) {
+function jobsOf(named: readonly string[], from: number) {
   const seeded = testFiles()
     .map(({ path }) => path)
     .filter((path) => SEEDED.test(readFileSync(join(root, path), "utf8")))
     .sort();
-  /** @param {string} name */
-  function pathsOf(name) {
+  function pathsOf(name: string) {
     const path = relative(root, name);
     const paths = path.endsWith(".ts")
       ? [path]
@@ -89,8 +88,7 @@ function jobsOf(named, from) {
   return [...jobs.slice(first), ...jobs.slice(0, first)];
 }
 
-/** @param {string} name @param {string} text @param {number} min */
-function integerOf(name, text, min) {
+function integerOf(name: string, text: string, min: number) {
   if (/^\d+$/.test(text) && Number(text) >= min) return Number(text);
   throw new Error(`--${name} must be an integer of at least ${min}; received "${text}"`);
 }
@@ -126,17 +124,16 @@ await main(async () => {
   const jobs = jobsOf(named, from);
   const limits = Object.entries({ rounds, minutes }).filter(([, limit]) => limit !== Infinity);
   const options = [...limits.map(([name, limit]) => `--${name} ${limit}`), `--from ${from}`];
-  const commandFrom = (/** @type {number} */ job) =>
+  const commandFrom = (job: number) =>
     ["npm run soak --", ...options, `--skip ${job}`, ...named].join(" ");
 
   const endMs = performance.now() + minutes * 60_000;
-  /** These get no further seeds, so that one bug does not fill the log. @type {Set<string>} */
-  const failed = new Set();
-  /** @type {string[]} */
-  const replays = [];
+  /** These get no further seeds, so that one bug does not fill the log. */
+  const failed: Set<string> = new Set();
+  const replays: string[] = [];
   let passed = 0;
-  /** Each skipped test, with the program that it lacks. @type {Set<string>} */
-  const skipped = new Set();
+  /** Each skipped test, with the program that it lacks. */
+  const skipped: Set<string> = new Set();
   let next = skip;
   const hasJobs = () => next < rounds * jobs.length && failed.size < jobs.flat().length;
   for (; hasJobs() && performance.now() < endMs; next += 1) {

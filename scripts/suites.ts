@@ -1,35 +1,48 @@
-// @ts-check
-/** The test suites, in the order in which they run. Each is a mode of Vitest. See test/README.md. */
-import { join } from "node:path";
-import { root } from "./commands.ts";
-
-/** @typedef {import("./test-tags.ts").TestFile} TestFile */
-
 /**
- * @typedef {object} Suite
- * @property {string} name
- * @property {"ci" | "release"} group `npm run test:ci` or `npm run test:release`
- * @property {(file: TestFile) => boolean} selects whether it runs a file. See test-tags.ts.
- * @property {number} workers files that run concurrently, chosen for two cores
- * @property {boolean} isIsolated whether each file gets a new process, which costs a second or two of CPU time
- * @property {Readonly<Record<string, string>>} [env] variables for its tests
- * @property {readonly string[]} [command] what runs it, if not Vitest alone
- * @property {"3.5"} [etcd] its version of etcd, if not the machine's
- * @property {boolean} [isBrief] whether it prints only its progress, failures and a short summary
- * @property {number} minutesMax after which the suite is considered hung
+ * The test suites, in the order in which they run. Each is a mode of Vitest. See test/README.md.
  */
 
-/** Whether a file has one of the tags. @param {TestFile} file @param {readonly import("./test-tags.ts").Tag[]} tags */
-const has = (file, ...tags) => tags.some((tag) => file.tags.includes(tag));
+import { join } from "node:path";
+import { root } from "./commands.ts";
+import type { Tag, TestFile } from "./test-tags.ts";
 
-/** @param {TestFile} file @param {readonly string[]} folders */
-const isIn = (file, ...folders) => folders.some((folder) => file.path.startsWith(`${folder}/`));
+export interface Suite {
+  readonly name: string;
+  /** `npm run test:ci` or `npm run test:release`. */
+  readonly group: "ci" | "release";
+  /** Whether it runs a file. See test-tags.ts. */
+  readonly selects: (file: TestFile) => boolean;
+  /** Files that run concurrently, chosen for two cores. */
+  readonly workers: number;
+  /** Whether each file gets a new process, which costs a second or two of CPU time. */
+  readonly isIsolated: boolean;
+  /** Variables for its tests. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** What runs it, if not Vitest alone. */
+  readonly command?: readonly string[];
+  /** Its version of etcd, if not the machine's. */
+  readonly etcd?: "3.5";
+  /** Whether it prints only its progress, failures and a short summary. */
+  readonly isBrief?: boolean;
+  /** After which the suite is considered hung. */
+  readonly minutesMax: number;
+}
 
-/** Locks then confirm every grant after a wait with a read. See packages/client/src/ownership/waiting/shortcuts.ts. */
+/** Whether a file has one of the tags. */
+const has = (file: TestFile, ...tags: readonly Tag[]) =>
+  tags.some((tag) => file.tags.includes(tag));
+
+const isIn = (file: TestFile, ...folders: readonly string[]) =>
+  folders.some((folder) => file.path.startsWith(`${folder}/`));
+
+/**
+ * Locks then confirm every grant after a wait with a read. See
+ * packages/client/src/ownership/waiting/shortcuts.ts.
+ */
 const NO_SHORTCUTS = { CONCLAVE_LOCK_SHORTCUTS: "off" };
 
-/** All tests that need only Node, from which `npm test -- FOLDER` selects. @type {Suite} */
-export const NODE_ONLY = {
+/** All tests that need only Node, from which `npm test -- FOLDER` selects. */
+export const NODE_ONLY: Suite = {
   name: "node-only",
   group: "ci",
   selects: (file) => has(file, "needs/node"),
@@ -39,8 +52,8 @@ export const NODE_ONLY = {
   minutesMax: 15,
 };
 
-/** What `npm test` runs. @type {Suite} */
-const QUICK = {
+/** What `npm test` runs. */
+const QUICK: Suite = {
   ...NODE_ONLY,
   name: "quick",
   selects: (file) => NODE_ONLY.selects(file) && !has(file, "slow"),
@@ -52,15 +65,14 @@ export const PORTABLE_FOLDERS = ["base", "wire", "raft", "state-machine"].map(
   (name) => `packages/${name}`,
 );
 
-/** What `npm test` runs on Windows. Elsewhere it is part of other suites. @type {Suite} */
-export const PORTABLE = {
+/** What `npm test` runs on Windows. Elsewhere it is part of other suites. */
+export const PORTABLE: Suite = {
   ...QUICK,
   name: "portable",
   selects: (file) => NODE_ONLY.selects(file) && isIn(file, ...PORTABLE_FOLDERS),
 };
 
-/** @type {Suite} */
-const CONTRACT = {
+const CONTRACT: Suite = {
   name: "contract",
   group: "ci",
   selects: (file) => has(file, "needs/servers"),
@@ -69,8 +81,7 @@ const CONTRACT = {
   minutesMax: 15,
 };
 
-/** @type {readonly Suite[]} */
-export const SUITES = [
+export const SUITES: readonly Suite[] = [
   { ...QUICK, command: ["node", "scripts/beside-member.ts"] },
   { ...NODE_ONLY, name: "slow", selects: (file) => NODE_ONLY.selects(file) && has(file, "slow") },
   { ...CONTRACT, etcd: "3.5" },
@@ -181,22 +192,20 @@ export const SUITES = [
   },
 ];
 
-/**
- * @typedef {object} FileRecord
- * @property {string} file
- * @property {number} seconds including imports
- * @property {number} cpuSeconds of the worker and its child processes
- * @property {readonly { name: string, state: string, ms: number }[]} tests
- */
+export interface FileRecord {
+  readonly file: string;
+  /** Including imports. */
+  readonly seconds: number;
+  /** Of the worker and its child processes. */
+  readonly cpuSeconds: number;
+  readonly tests: readonly { name: string; state: string; ms: number }[];
+}
 
-/** The file with a `FileRecord` for each test file of a suite's last run. @param {string} suite */
-export const recordOf = (suite) => join(root, `.cache/test-runs/${suite}.json`);
+/** The file with a `FileRecord` for each test file of a suite's last run. */
+export const recordOf = (suite: string) => join(root, `.cache/test-runs/${suite}.json`);
 
-/**
- * @param {Suite} suite
- * @param {readonly string[]} failures the lines `failed: …` of test-summary.ts
- */
-export function repeatCommandsOf({ name, command = [] }, failures) {
+/** @param failures the lines `failed: …` of test-summary.ts */
+export function repeatCommandsOf({ name, command = [] }: Suite, failures: readonly string[]) {
   const vitest = command.includes("vitest") ? command.join(" ") : `npx vitest run --mode ${name}`;
   const files = new Set(
     failures.flatMap((line) => /^failed: (\S+\.test\.\w+)/.exec(line)?.[1] ?? []),

@@ -1,23 +1,24 @@
-// @ts-check
 /**
- * `npm run test:all [-- SUITE …]`: runs all suites in sequence, or the named suites and groups. A suite that exceeds its time limit is
- * killed, and counts as a failure. Unused time carries over to the next suite.
- * The last line is `N passed, N failed, N skipped`, summed over all suites.
+ * `npm run test:all [-- SUITE …]`: runs all suites in sequence, or the named suites and groups. A
+ * suite that exceeds its time limit is killed, and counts as a failure. Unused time carries over to
+ * the next suite. The last line is `N passed, N failed, N skipped`, summed over all suites.
  */
+
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { CommandFailed, main, readJson, root } from "./commands.ts";
+import type { FileRecord } from "./suites.ts";
 import { recordOf, repeatCommandsOf, SUITES } from "./suites.ts";
 import { versionsFor } from "./versions.ts";
 
 /** The length of the list of slowest files. */
 const SLOWEST_FILES = 12;
 
-/** @param {string} suite @returns {import("./suites.ts").FileRecord[]} empty if the suite did not finish */
-const filesOf = (suite) => (existsSync(recordOf(suite)) ? readJson(recordOf(suite)) : []);
+/** @returns empty if the suite did not finish */
+const filesOf = (suite: string): FileRecord[] =>
+  existsSync(recordOf(suite)) ? readJson(recordOf(suite)) : [];
 
-/** @param {readonly string[]} suites */
-function printSlowest(suites) {
+function printSlowest(suites: readonly string[]) {
   const files = suites.flatMap((suite) => filesOf(suite).map((file) => ({ suite, ...file })));
   files.sort((a, b) => b.seconds - a.seconds);
   console.log("\nslowest files (.cache/test-runs has the times of all files and tests):");
@@ -27,8 +28,12 @@ function printSlowest(suites) {
   }
 }
 
-/** @param {readonly string[]} command @param {NodeJS.ProcessEnv} env @param {number} minutes @returns {Promise<string>} its output, which is also shown */
-function runFor([command = "", ...args], env, minutes) {
+/** @returns its output, which is also shown */
+function runFor(
+  [command = "", ...args]: readonly string[],
+  env: NodeJS.ProcessEnv,
+  minutes: number,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     // A separate process group, so that its child processes can be killed with it.
     const child = spawn(command, args, {
@@ -62,8 +67,7 @@ await main(async () => {
     throw new CommandFailed(`unknown suite ${unknown.join(", ")}; expected ${names.join(", ")}`);
   }
   const sum = { passed: 0, failed: 0, skipped: 0 };
-  /** @type {string[]} */
-  const times = [];
+  const times: string[] = [];
   let minutes = 0;
   const allStartedMs = performance.now();
   const chosen = SUITES.filter(

@@ -1,33 +1,36 @@
-// @ts-check
 /**
- * A Vitest reporter that lists skipped and failed tests with their reasons, and ends with `N passed, N failed, N skipped`. A test that did not run
- * because its file or suite failed counts as one failure.
+ * A Vitest reporter that lists skipped and failed tests with their reasons, and ends with
+ * `N passed, N failed, N skipped`. A test that did not run because its file or suite failed counts
+ * as one failure.
  */
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import type { TestError } from "vitest";
+import type { TestCase, TestModule, Vitest } from "vitest/node";
+import type { FileRecord } from "./suites.ts";
 
 const PROGRESS_FILES = 25;
 
+interface SummaryOptions {
+  /** The file that receives the results and times of the run. */
+  readonly record?: string;
+  /** Whether to show the progress, and count skips by reason. */
+  readonly isBrief?: boolean;
+}
+
 export default class TestSummary {
-  /** @type {string | undefined} */
-  #record;
-  /** @type {RegExp | undefined} */
-  #namePattern;
+  #record: string | undefined;
+  #namePattern: RegExp | undefined;
   #isBrief;
   #files = { all: 0, done: 0 };
 
-  /**
-   * @param {object} options
-   * @param {string} [options.record] the file that receives the results and times of the run
-   * @param {boolean} [options.isBrief] whether to show the progress, and count skips by reason
-   */
-  constructor({ record, isBrief = false }) {
+  constructor({ record, isBrief = false }: SummaryOptions) {
     this.#record = record;
     this.#isBrief = isBrief;
   }
 
-  /** @param {readonly unknown[]} files */
-  onTestRunStart(files) {
+  onTestRunStart(files: readonly unknown[]) {
     this.#files = { all: files.length, done: 0 };
   }
 
@@ -38,26 +41,19 @@ export default class TestSummary {
     if (this.#isBrief && isDue) console.log(`${done} of ${all} test files have run`);
   }
 
-  /** @param {import("vitest/node").Vitest} vitest */
-  onInit(vitest) {
+  onInit(vitest: Vitest) {
     this.#namePattern = vitest.config.testNamePattern;
   }
 
-  /**
-   * @param {readonly import("vitest/node").TestModule[]} modules
-   * @param {readonly { message: string }[]} unhandledErrors
-   */
-  onTestRunEnd(modules, unhandledErrors) {
+  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly { message: string }[]) {
     if (this.#record !== undefined) {
       mkdirSync(dirname(this.#record), { recursive: true });
       writeFileSync(this.#record, JSON.stringify(modules.map(fileRecordOf)));
     }
     const count = { passed: 0, skipped: 0, unselected: 0 };
     const failures = unhandledErrors.map((error) => failureOf("outside of any test", error));
-    /** @type {string[]} */
-    const lines = [];
-    /** @type {string[]} */
-    const skips = [];
+    const lines: string[] = [];
+    const skips: string[] = [];
     for (const module of modules) {
       for (const part of [module, ...module.children.allSuites()]) {
         failures.push(...part.errors().map((error) => failureOf(module.relativeModuleId, error)));
@@ -95,15 +91,14 @@ export default class TestSummary {
   }
 }
 
-/** Counts skipped tests by the last text in parentheses. @param {readonly string[]} skips */
-function byReason(skips) {
+/** Counts skipped tests by the last text in parentheses. */
+function byReason(skips: readonly string[]) {
   const reasons = skips.map((skip) => / \(([^()]+)\)[^()]*$/.exec(skip)?.[1] ?? skip);
-  const countOf = (/** @type {string} */ reason) => reasons.filter((it) => it === reason).length;
+  const countOf = (reason: string) => reasons.filter((it) => it === reason).length;
   return [...new Set(reasons)].map((reason) => `${reason} (${countOf(reason)})`);
 }
 
-/** @param {import("vitest/node").TestModule} module @returns {import("./suites.ts").FileRecord} */
-function fileRecordOf(module) {
+function fileRecordOf(module: TestModule): FileRecord {
   const { setupDuration, collectDuration, duration } = module.diagnostic();
   return {
     file: module.relativeModuleId,
@@ -117,19 +112,19 @@ function fileRecordOf(module) {
   };
 }
 
-/** One line, which test-all.ts repeats at its end. @param {string} name @param {{ message: string } | undefined} error */
-function failureOf(name, error) {
+/** One line, which test-all.ts repeats at its end. */
+function failureOf(name: string, error: { message: string } | undefined) {
   const reason = String(error?.message ?? "the test did not finish");
   return `failed: ${name}: ${reason.replace(/\s+/g, " ").slice(0, 500)}`;
 }
 
-/** The stack of a timeout does not include its message. @param {import("vitest").TestError} error */
-function textOf({ message, stack = "" }) {
+/** The stack of a timeout does not include its message. */
+function textOf({ message, stack = "" }: TestError) {
   return stack.includes(message) ? stack : message;
 }
 
-/** The reason for a skip, if the test gave one. @param {import("vitest/node").TestCase} test */
-function noteOf(test) {
+/** The reason for a skip, if the test gave one. */
+function noteOf(test: TestCase) {
   const result = test.result();
   return "note" in result && result.note !== undefined ? ` (${result.note})` : "";
 }

@@ -1,7 +1,7 @@
-// @ts-check
 /**
- * The tags with which test files declare their topics and needs. Vitest imports a file even if `--tags-filter` excludes all its tests, so
- * the suites and `npm test -- --topic` read the tags here, and give Vitest only the files that they select.
+ * The tags with which test files declare their topics and needs. Vitest imports a file even if
+ * `--tags-filter` excludes all its tests, so the suites and `npm test -- --topic` read the tags
+ * here, and give Vitest only the files that they select.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -68,24 +68,23 @@ export const RUNS = {
 
 export const TAGS = { ...TOPICS, ...NEEDS, ...RUNS };
 
-/** @typedef {keyof typeof TAGS} Tag */
+export type Tag = keyof typeof TAGS;
 
-/**
- * @typedef {object} TestFile
- * @property {string} path relative to the repository, with `/` on every platform
- * @property {readonly string[]} tags
- */
+export interface TestFile {
+  /** Relative to the repository, with `/` on every platform. */
+  readonly path: string;
+  readonly tags: readonly string[];
+}
 
 export const TEST_FOLDERS = ["packages", "scripts", "examples", "test"];
 
 /** Installed packages, builds, and the folders that running tests create. */
-const GENERATED = /^(node_modules|dist|dist-.*|run-.*|\..*)$/;
+const GENERATED = /^(node_modules|dist|run-.*|\..*)$/;
 
 /** Matches what Vitest takes for a tag of a file. */
 const MODULE_TAG = /(?:\/\/|\*)\s*@module-tag\s+([\w\-/]+)\b/g;
 
-/** @param {string} folder @returns {string[]} */
-function pathsIn(folder) {
+function pathsIn(folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = `${folder}/${entry.name}`;
     if (entry.isDirectory()) return GENERATED.test(entry.name) ? [] : pathsIn(path);
@@ -93,8 +92,7 @@ function pathsIn(folder) {
   });
 }
 
-/** @returns {TestFile[]} */
-export function testFiles() {
+export function testFiles(): TestFile[] {
   return TEST_FOLDERS.flatMap(pathsIn).map((path) => {
     const matches = readFileSync(join(root, path), "utf8").matchAll(MODULE_TAG);
     return { path, tags: [...matches].map(([, tag = ""]) => tag) };

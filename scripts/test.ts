@@ -1,10 +1,10 @@
-// @ts-check
 /**
  * `npm test`: checks formatting, types and import rules, then runs the quick suite.
  * `npm test -- --slow`: the same, together with the slow suite.
- * `npm test -- FOLDER …`: runs only the tests in these folders or files. Other arguments are passed to Vitest.
- * `npm test -- --topic TOPIC`: runs all tests about a topic, whatever their suites.
- * On Windows, only the portable tests run.
+ * `npm test -- FOLDER …`: runs only the tests in these folders or files. Other arguments are passed
+ * to Vitest.
+ * `npm test -- --topic TOPIC`: runs all tests about a topic, whatever their suites. On Windows,
+ * only the portable tests run.
  */
 import { relative } from "node:path";
 import { build } from "./build.ts";
@@ -14,17 +14,17 @@ import { install } from "./install.ts";
 import { NODE_ONLY, PORTABLE_FOLDERS } from "./suites.ts";
 import { TOPICS, testFiles } from "./test-tags.ts";
 
-/** @param {string} script of package.json */
-async function check(script) {
+/** @param script of package.json */
+async function check(script: string) {
   const { code, output } = await runNpm("npm", ["run", "--silent", script], { isQuiet: true });
   if (code !== 0) throw new CommandFailed(`failed: npm run ${script}`, output);
   console.log(`passed: npm run ${script}`);
 }
 
-/** @typedef {import("./test-tags.ts").TestFile} TestFile */
+import type { TestFile } from "./test-tags.ts";
 
-/** Replaces each `--topic TOPIC` with the paths of its files. @param {readonly string[]} args @param {readonly TestFile[]} files */
-function withFilesOfTopics(args, files) {
+/** Replaces each `--topic TOPIC` with the paths of its files. */
+function withFilesOfTopics(args: readonly string[], files: readonly TestFile[]) {
   const words = args.flatMap((word) => (word.startsWith("--topic=") ? word.split("=") : word));
   return words.flatMap((word, at) => {
     if (words[at - 1] === "--topic") return [];
@@ -42,13 +42,11 @@ function withFilesOfTopics(args, files) {
 /**
  * Whether an argument asks for tests that need more than Node. A folder of a package stands for its
  * other tests, if it has any.
- * @param {string} argument
- * @param {readonly TestFile[]} files
  */
-function isSlowPath(argument, files) {
+function isSlowPath(argument: string, files: readonly TestFile[]) {
   const path = relative(root, argument);
   const named = files.filter((file) => file.path.startsWith(path));
-  const isSlow = (/** @type {TestFile} */ file) => !NODE_ONLY.selects(file);
+  const isSlow = (file: TestFile) => !NODE_ONLY.selects(file);
   if (path.startsWith("test/")) return named.some(isSlow);
   return path.includes(".slow.") || (named.length > 0 && named.every(isSlow));
 }
@@ -65,7 +63,7 @@ await main(async () => {
   await install();
   // Declarations take most of the build's time, and no quick test needs them.
   const built = build(PUBLISHED, { hasTypes: isSlow });
-  const checked = async (/** @type {string} */ script) => args.length > 0 || check(script);
+  const checked = async (script: string) => args.length > 0 || check(script);
   const suite = given.length > 0 ? NODE_ONLY.name : "quick";
   const mode = isSlow ? [] : ["--mode", isWindows ? "portable" : suite];
   const tested = Promise.all([checked("lint"), built.then(() => checked("types"))]).then(() =>

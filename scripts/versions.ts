@@ -1,14 +1,18 @@
-// @ts-check
 /** Selects a suite's version of etcd, among the programs that `.ci/run` names in variables. */
+
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
+import type { Suite } from "./suites.ts";
 
 /**
  * The machine's own etcd takes the place of one that is missing.
- * @param {import("./suites.ts").Suite} suite
- * @returns {{ env: NodeJS.ProcessEnv, used: string, missing: string[] }} used: the versions that the programs report
+ * @returns used: the versions that the programs report
  */
-export function versionsFor({ etcd }) {
+export function versionsFor({ etcd }: Suite): {
+  env: NodeJS.ProcessEnv;
+  used: string;
+  missing: string[];
+} {
   const env = { ...process.env };
   const node = `Node ${process.versions.node}`;
   if (etcd === undefined) return { env, used: node, missing: [] };

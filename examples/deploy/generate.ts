@@ -2,11 +2,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-/** @param {string} name */
-const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
+const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
-/** @returns {Record<string, string>} the contents of each file, by path */
-export function generatedFiles() {
+/** @returns the contents of each file, by path */
+export function generatedFiles(): Record<string, string> {
   const alerts = readFileSync(pathOf("prometheus-alerts.yaml"), "utf8");
   return {
     // A chart can read only its own files.

@@ -1,21 +1,23 @@
-// @ts-check
-/** Edits declaration files, so that the published types offer what exists at run time and is meant for users. */
+/**
+ * Edits declaration files, so that the published types offer what exists at run time and is meant
+ * for users.
+ */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
 import { siblingPathOf } from "../entries.ts";
 
-/** @typedef {{ start: number, end: number, text: string }} Edit */
+export type Edit = { start: number; end: number; text: string };
 
 /** A symbol that users cannot name, and therefore cannot supply. */
 const OPAQUE = "opaque";
 
 /**
- * Removes the members marked `@internal` from the declarations in a folder. TypeScript's `stripInternal` would give such a class a public
- * constructor without parameters, and let any object pass for an interface that has only internal members.
- * @param {string} folder
+ * Removes the members marked `@internal` from the declarations in a folder. TypeScript's
+ * `stripInternal` would give such a class a public constructor without parameters, and let any
+ * object pass for an interface that has only internal members.
  */
-export function hideInternalMembers(folder) {
+export function hideInternalMembers(folder: string) {
   for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
     const file = join(folder, name);
     if (!name.endsWith(".d.ts") || !readFileSync(file, "utf8").includes("@internal")) continue;
@@ -25,27 +27,27 @@ export function hideInternalMembers(folder) {
   }
 }
 
-/** @param {ts.Node} node @returns {Edit[]} */
-function internalMembersOf(node) {
+function internalMembersOf(node: ts.Node): Edit[] {
   if (!isInternal(node) && !isUnmetClause(node))
     return node.getChildren().flatMap(internalMembersOf);
   return [{ start: node.getFullStart(), end: node.end, text: substituteFor(node) }];
 }
 
-/** Whether it is the `implements` clause of a class that loses members, which the clause may require. @param {ts.Node} node */
-function isUnmetClause(node) {
+/**
+ * Whether it is the `implements` clause of a class that loses members, which the clause may
+ * require.
+ */
+function isUnmetClause(node: ts.Node) {
   if (!ts.isHeritageClause(node) || node.token !== ts.SyntaxKind.ImplementsKeyword) return false;
   return node.parent.members.some(isInternal);
 }
 
-/** @param {ts.Node} node */
-function isInternal(node) {
+function isInternal(node: ts.Node) {
   if (!ts.isClassElement(node) && !ts.isTypeElement(node)) return false;
   return ts.getJSDocTags(node).some(({ tagName }) => tagName.text === "internal");
 }
 
-/** @param {ts.Node} member */
-function substituteFor(member) {
+function substituteFor(member: ts.Node) {
   // A private constructor would break `InstanceType` and the class tokens of dependency injection.
   if (ts.isConstructorDeclaration(member))
     return `\n    /** Not public: the library creates the instances. */\n    constructor(notPublic: typeof ${OPAQUE});`;
@@ -57,11 +59,12 @@ function substituteFor(member) {
 }
 
 /**
- * Restores the `type` modifiers that the bundler drops from exports. Without its modifier, a class is declared as a value too.
- * @param {string} entry the source of an entry point
- * @param {string} bundle its bundled declarations
+ * Restores the `type` modifiers that the bundler drops from exports. Without its modifier, a class
+ * is declared as a value too.
+ * @param entry the source of an entry point
+ * @param bundle its bundled declarations
  */
-export function restoreTypeExports(entry, bundle) {
+export function restoreTypeExports(entry: string, bundle: string) {
   const types = exportsOf(parse(entry))
     .filter(ts.isTypeOnlyExportDeclaration)
     .map(({ name }) => name.text);
@@ -75,9 +78,8 @@ export function restoreTypeExports(entry, bundle) {
 /**
  * Makes declarations import the other packages by path, as their code does. tsup has no option for
  * that.
- * @param {string} bundle
  */
-export function locateSiblings(bundle) {
+export function locateSiblings(bundle: string) {
   const text = readFileSync(bundle, "utf8").replaceAll(
     /(?<=(?:from|import) ')@conclave[^']+/g,
     (name) => siblingPathOf(name),
@@ -85,8 +87,7 @@ export function locateSiblings(bundle) {
   writeFileSync(bundle, text);
 }
 
-/** @param {ts.SourceFile} source */
-function exportsOf({ statements }) {
+function exportsOf({ statements }: ts.SourceFile) {
   return statements
     .filter(ts.isExportDeclaration)
     .flatMap(({ exportClause }) =>
@@ -94,13 +95,12 @@ function exportsOf({ statements }) {
     );
 }
 
-/** @param {string} file */
-function parse(file) {
+function parse(file: string) {
   return ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true);
 }
 
-/** @param {ts.SourceFile} source @param {readonly Edit[]} edits in the order of the text */
-function edited(source, edits) {
+/** @param edits in the order of the text */
+function edited(source: ts.SourceFile, edits: readonly Edit[]) {
   return edits.reduceRight(
     (whole, { start, end, text }) => whole.slice(0, start) + text + whole.slice(end),
     source.text,

@@ -11,7 +11,7 @@ import { plan } from "./sdk/plan.ts";
 import { sections } from "./sections.ts";
 import { selectRows } from "./selection.ts";
 
-const program = fileURLToPath(new URL("../../scripts/run.mjs", import.meta.url));
+const program = fileURLToPath(new URL("main.ts", import.meta.url));
 const TIMEOUT_MS = 900_000;
 /** A median followed by its range, or the times of a hung member. */
 const FIGURE =
@@ -28,7 +28,7 @@ describe.skipIf(missing.length > 0)(`npm run bench${reason}`, () => {
     async () => {
       const { code, stdout, stderr } = await runCommand(
         process.execPath,
-        [program, "bench", "--quick", ...timedSections.map(({ name }) => name)],
+        [program, "--quick", ...timedSections.map(({ name }) => name)],
         { timeoutMs: TIMEOUT_MS },
       );
       expect(code, stderr).toBe(0);

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { version } from "../../package.json";
+import manifest from "../../package.json" with { type: "json" };
 import { dayAndMachine, writeSection } from "../support/page-section.ts";
 import type { Section, SectionReport } from "./section.ts";
 import { sections } from "./sections.ts";
@@ -81,6 +81,6 @@ function write(section: Section, { page, drawings }: SectionReport): void {
   mkdirSync(charts, { recursive: true });
   for (const [file, svg] of drawings) writeFileSync(join(charts, file), svg);
   const remark = values.remark && ` (${values.remark})`;
-  const measured = `Conclave ${version} on Node ${process.versions.node}. Measured on ${dayAndMachine()}${remark}.`;
+  const measured = `Conclave ${manifest.version} on Node ${process.versions.node}. Measured on ${dayAndMachine()}${remark}.`;
   writeSection(PAGE, `bench ${section.name}`, `${page.trimEnd()}\n\n${measured}`);
 }

@@ -4,7 +4,7 @@
 
 import { join } from "node:path";
 import { testSeeds } from "@conclave/base/testing";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { type Guarantee, gapsIn, sumOfCoverage } from "../simulation/checks/coverage.ts";
 import { eventually } from "../support/eventually.ts";
 import { ProcessCluster } from "../support/process-cluster.ts";
@@ -12,7 +12,7 @@ import { RawClient } from "../support/raw-client.ts";
 import { conclaveServer, haproxy, missingOf, nginx } from "../support/tools.ts";
 import { ClockShift, findFaketime } from "./clock-shift.ts";
 import { FAULT_KINDS, turnEveryOf } from "./faults/plan.ts";
-import { Launcher } from "./launch.ts";
+import { launch } from "./launch.ts";
 import { printed, runsSection } from "./report.ts";
 import { hasFaketime, sandbox } from "./sandbox.ts";
 import { faultTotals, runSeries } from "./series.ts";
@@ -51,17 +51,11 @@ const missing = conclaveServer.present ? sandbox().missing : "conclave: not buil
 const because = missing === null ? "" : ` (${missing})`;
 
 describe.skipIf(missing !== null)(`member processes on an unreliable network${because}`, () => {
-  let launcher: Launcher;
-  beforeAll(async () => {
-    launcher = await Launcher.create();
-  });
-  afterAll(() => launcher[Symbol.asyncDispose]());
-
   test(
     `no acknowledged write is lost in ${seeds.length} runs of ${faults} faults, and the cluster recovers after each`,
     async () => {
       const options = { faults, holdMsMax, hasFaketime: hasFaketime() };
-      const series = await runSeries(launcher, seeds, options, printed);
+      const series = await runSeries(seeds, options, printed);
       if (isReporting) console.log(runsSection(series));
       const { reports, failed } = series;
       // A seed reproduces the cluster and the faults, but not the timing.
@@ -89,7 +83,7 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
       const cluster = { size: 1, isPlain: true };
       const options = { seed: seeds[0]!, faults: kinds.length, holdMsMax, hasFaketime: false };
       const timeoutMs = RUN_TIMEOUT_MS * 2;
-      const report = await launcher.launch("run", { ...options, kinds, cluster }, timeoutMs);
+      const report = await launch("run", { ...options, kinds, cluster }, timeoutMs);
       expect(report).toMatchObject({ members: 1, isPlain: true });
     },
     RUN_TIMEOUT_MS * 2,
@@ -110,7 +104,7 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
         hasFaketime: false,
         kinds: ["kill"] as const,
       };
-      const problem = await launcher.launch("canary", options, RUN_TIMEOUT_MS * 2);
+      const problem = await launch("canary", options, RUN_TIMEOUT_MS * 2);
       // The message depends on whether the first checked operation is a successful put.
       expect(problem).toMatch(
         /^R16: (acknowledged at \d+, found at undefined: .*|revision \d+ was reported, but is not in the ledger)$/,

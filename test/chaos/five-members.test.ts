@@ -4,7 +4,6 @@
 import { seededPrng } from "@conclave/base";
 import { expect, test } from "vitest";
 import { conclaveServer } from "../support/tools.ts";
-import { Launcher } from "./launch.ts";
 import { drawCluster } from "./run-options.ts";
 import { hasFaketime, sandbox } from "./sandbox.ts";
 import { runSeries } from "./series.ts";
@@ -21,10 +20,9 @@ const missing = conclaveServer.present ? sandbox().missing : "conclave: not buil
 test.skipIf(missing !== null)(
   `five members lose no acknowledged write in ${RUNS} runs, and recover after each${missing === null ? "" : ` (${missing})`}`,
   async () => {
-    await using launcher = await Launcher.create();
     const { faults, holdMsMax } = settings;
     const options = { faults, holdMsMax, hasFaketime: hasFaketime() };
-    const { reports, failed } = await runSeries(launcher, seeds, options, () => {});
+    const { reports, failed } = await runSeries(seeds, options, () => {});
     expect(failed).toEqual([]);
     expect(reports.map(({ members }) => members)).toEqual(Array(RUNS).fill(5));
   },

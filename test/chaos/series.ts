@@ -1,4 +1,4 @@
-import type { Launcher } from "./launch.ts";
+import { launch } from "./launch.ts";
 import type { RunOptions, RunReport } from "./run-options.ts";
 
 /** Concurrent runs. Each has three to five members, which spend most of their time waiting. */
@@ -20,7 +20,6 @@ export interface Series {
 
 /** Performs one run for each seed. A failed run does not stop the others. */
 export async function runSeries(
-  launcher: Launcher,
   seeds: readonly number[],
   options: Pick<RunOptions, "faults" | "holdMsMax" | "hasFaketime">,
   progress: (line: string) => void,
@@ -32,7 +31,7 @@ export async function runSeries(
   const work = async () => {
     for (let seed = waiting.shift(); seed !== undefined; seed = waiting.shift()) {
       try {
-        const report = await launcher.launch("run", { ...options, seed }, RUN_TIMEOUT_MS);
+        const report = await launch("run", { ...options, seed }, RUN_TIMEOUT_MS);
         reports.push(report);
         progress(JSON.stringify(report));
       } catch (error) {

@@ -6,9 +6,9 @@
  * One kind of fault at a time, repeated on real processes. These tests assert no times. `npm run chaos` reports them, and the simulation asserts
  * the limits: members/failover.test.ts and client/bad-member.test.ts.
  */
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { conclaveServer } from "../support/tools.ts";
-import { Launcher } from "./launch.ts";
+import { launch } from "./launch.ts";
 import { ABSENCES } from "./measurements/disruption.ts";
 import { STALL_TRIALS } from "./measurements/stalls.ts";
 import {
@@ -40,12 +40,7 @@ const because = missing === null ? "" : ` (${missing})`;
 
 describe.skipIf(missing !== null)(`member processes with one kind of fault${because}`, () => {
   const results: Results = {};
-  let launcher: Launcher;
-  beforeAll(async () => {
-    launcher = await Launcher.create();
-  });
-  afterAll(async () => {
-    await launcher[Symbol.asyncDispose]();
+  afterAll(() => {
     if (!hasMeasurements(results)) return;
     for (const missed of missedGoals(results)) printed(`goal missed: ${missed}`);
     if (isReporting) console.log(measurementsSection(results));
@@ -62,7 +57,7 @@ describe.skipIf(missing !== null)(`member processes with one kind of fault${beca
         hasFaketime: false,
       };
       const kinds = ["replace"] as const;
-      const report = await launcher.launch("run", { ...options, kinds }, REPLACEMENTS_TIMEOUT_MS);
+      const report = await launch("run", { ...options, kinds }, REPLACEMENTS_TIMEOUT_MS);
       expect(report.faults).toEqual({ replace: REPLACEMENTS });
     },
     REPLACEMENTS_TIMEOUT_MS,
@@ -71,7 +66,7 @@ describe.skipIf(missing !== null)(`member processes with one kind of fault${beca
   test(
     `writes resume after the leader is killed (${trials} trials)`,
     async () => {
-      const report = await launcher.launch("failover", { trials }, trials * TRIAL_TIMEOUT_MS);
+      const report = await launch("failover", { trials }, trials * TRIAL_TIMEOUT_MS);
       const { timesMs } = report;
       results.failover = report;
       printed(`failover ${summaryOf(timesMs)}`);
@@ -83,7 +78,7 @@ describe.skipIf(missing !== null)(`member processes with one kind of fault${beca
   test(
     `no write fails when the leader shuts down gracefully (${trials} trials)`,
     async () => {
-      const report = await launcher.launch("handOver", { trials }, trials * TRIAL_TIMEOUT_MS);
+      const report = await launch("handOver", { trials }, trials * TRIAL_TIMEOUT_MS);
       results.handOver = report;
       printed(`hand-over ${summaryOf(report.gapsMs)}`);
       expect(report.failures).toEqual([]);
@@ -97,7 +92,7 @@ describe.skipIf(missing !== null)(`member processes with one kind of fault${beca
     `a follower that leaves and returns causes no leader change (${absences} trials)`,
     async () => {
       const timeoutMs = absences * TRIAL_TIMEOUT_MS;
-      const report = await launcher.launch("disruption", { trials: absences }, timeoutMs);
+      const report = await launch("disruption", { trials: absences }, timeoutMs);
       results.disruption = report;
       expect(report).toEqual({ trials: absences, disrupted: [] });
     },
@@ -109,7 +104,7 @@ describe.skipIf(missing !== null)(`member processes with one kind of fault${beca
     "clients keep their sessions and keep working while one member is killed, hung, cut off, slow or joining",
     async () => {
       const timeoutMs = stallTrials * RUN_TIMEOUT_MS;
-      const stalls = await launcher.launch("stalls", { trials: stallTrials }, timeoutMs);
+      const stalls = await launch("stalls", { trials: stallTrials }, timeoutMs);
       expect(stalls).toHaveLength(stallTrials);
       for (const { role, fault, longestMs } of stalls) {
         printed(`${role} ${fault}: longest stall ${longestMs} ms`);
@@ -124,7 +119,7 @@ describe.skipIf(missing !== null)(`member processes with one kind of fault${beca
     "running clients notice a restore, release what it revived, and never receive a fence twice",
     async () => {
       const timeoutMs = restores * 3 * RUN_TIMEOUT_MS;
-      const stallsMs = await launcher.launch("restore", { trials: restores }, timeoutMs);
+      const stallsMs = await launch("restore", { trials: restores }, timeoutMs);
       printed(`stall after a restore: ${summaryOf(stallsMs)}`);
       expect(stallsMs).toHaveLength(restores);
     },

@@ -5,7 +5,7 @@
 
 /** Deploys the server of the guide that routes requests to a leader. */
 import { once } from "node:events";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, readFile, writeFile } from "node:fs/promises";
 import { request } from "node:http";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -13,7 +13,6 @@ import { clientsOf } from "../support/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { RunningCommand } from "../support/run-command.ts";
-import { sourceProgram } from "../support/source-program.ts";
 
 /** The guide's server. Its grace period is endless, so only its `signal` can cause a handover. */
 async function programOf(port = 0) {
@@ -30,13 +29,11 @@ async function programOf(port = 0) {
       .replace(/grace: "\w+"/, 'grace: "1h"')
       .replace("listen(0", `listen(${port}`)}
     console.log(url);`;
-  const directory = await mkdtemp(join(import.meta.dirname, "run-"));
-  try {
-    await writeFile(join(directory, "server.ts"), source);
-    return await sourceProgram(join(directory, "server.ts"));
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  const directory = await mkdtempDisposable(join(import.meta.dirname, "run-"));
+  onTestFinished(() => directory.remove());
+  const program = join(directory.path, "server.ts");
+  await writeFile(program, source);
+  return program;
 }
 
 async function urlOf(server: RunningCommand): Promise<string> {
@@ -54,8 +51,8 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("hands over before its last request has finished", { timeout: 180_000 }, async () => {
-      await using program = await programOf();
-      const args = [program.file, server.deployment.endpoints[0]!, clients.namespace];
+      const program = await programOf();
+      const args = [program, server.deployment.endpoints[0]!, clients.namespace];
       await using old = new RunningCommand(process.execPath, args);
       const oldUrl = await urlOf(old);
       await untilHandledBy(oldUrl);
@@ -77,8 +74,8 @@ describeEachServer(
       timeout: 180_000,
     }, async () => {
       const [port] = await freePorts(1);
-      await using program = await programOf(port);
-      const args = [program.file, server.deployment.endpoints[0]!, clients.namespace];
+      const program = await programOf(port);
+      const args = [program, server.deployment.endpoints[0]!, clients.namespace];
       const client = await clients.connect();
       // What a crashed process leaves until its session expires.
       const previous = await client

@@ -4,7 +4,7 @@
 // @module-tag ci
 
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { request } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -12,7 +12,6 @@ import { connect, type Endpoint } from "@conclave/client";
 import { expect, onTestFinished, test } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
 import { RunningCommand } from "../support/run-command.ts";
-import { sourceProgram } from "../support/source-program.ts";
 import { blocksIn, onSources } from "./examples.ts";
 
 const POLL_OPTIONS = { timeout: 30_000 };
@@ -23,13 +22,11 @@ async function guideProgram(page: string, endpoint: string, namespace: string, e
   const source = blocksIn(`docs/guides/${page}`, "ts").find((block) => block.includes("POD_IP"));
   const connects = `import { connect } from "conclave/client";
     const client = await connect("${endpoint}", { namespace: "${namespace}" });`;
-  const directory = await mkdtemp(join(import.meta.dirname, "run-"));
-  try {
-    await writeFile(join(directory, "server.ts"), onSources(`${connects}\n${source}\n${ending}`));
-    return await sourceProgram(join(directory, "server.ts"));
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  const directory = await mkdtempDisposable(join(import.meta.dirname, "run-"));
+  onTestFinished(() => directory.remove());
+  const program = join(directory.path, "server.ts");
+  await writeFile(program, onSources(`${connects}\n${source}\n${ending}`));
+  return program;
 }
 
 describeEachServer(
@@ -38,7 +35,7 @@ describeEachServer(
     test("replaces every instance under load and loses no request", async () => {
       const [endpoint = ""] = server.deployment.endpoints;
       const namespace = server.prefix("deploy");
-      await using program = await guideProgram("shutdown.md", endpoint, namespace);
+      const program = await guideProgram("shutdown.md", endpoint, namespace);
       await using client = await connect(endpoint, { namespace });
       const counter = await client.services.use("counter");
       const processes: RunningCommand[] = [];
@@ -47,7 +44,7 @@ describeEachServer(
       const start = async () => {
         const known = new Set(counter.endpoints.map(({ key }) => key));
         const added = () => counter.endpoints.find(({ key }) => !known.has(key));
-        const child = new RunningCommand(process.execPath, [program.file]);
+        const child = new RunningCommand(process.execPath, [program]);
         processes.push(child);
         await expect.poll(added, POLL_OPTIONS).toBeDefined();
         return { child, instance: added()! };
@@ -102,13 +99,13 @@ describeEachServer(
       const [endpoint = ""] = server.deployment.endpoints;
       const namespace = server.prefix("tenants");
       const ending = "await tenants.joined(); console.log(url);";
-      await using program = await guideProgram("worker-per-tenant.md", endpoint, namespace, ending);
+      const program = await guideProgram("worker-per-tenant.md", endpoint, namespace, ending);
       await using client = await connect(endpoint, { namespace });
       const owners = await client.shards("tenants").owners();
       const expectOwner = (url: string) =>
         expect.poll(() => owners.get("acme")?.meta, POLL_OPTIONS).toBe(url);
       const start = async () => {
-        const child = new RunningCommand(process.execPath, [program.file]);
+        const child = new RunningCommand(process.execPath, [program]);
         onTestFinished(() => child[Symbol.asyncDispose]());
         return { child, url: (await child.waitForOutput(/\n/, POLL_OPTIONS.timeout)).trim() };
       };

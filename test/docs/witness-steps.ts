@@ -1,14 +1,11 @@
 /** Steps that run witness-program.ts beside the commands of a page. */
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
-import { sourceProgram } from "../support/source-program.ts";
 import type { Step } from "./shell-steps.ts";
 
 /** Starts the witness, and waits until it holds its lock and has written. */
 export async function startWitness(settingsFile: string): Promise<Step> {
-  const program = await sourceProgram(join(import.meta.dirname, "witness-program.ts"));
-  onTestFinished(() => program[Symbol.asyncDispose]());
-  const typed = `coproc WITNESS { exec '${process.execPath}' '${program.file}' ${settingsFile} 2> witness.log; }
+  const program = join(import.meta.dirname, "witness-program.ts");
+  const typed = `coproc WITNESS { exec '${process.execPath}' '${program}' ${settingsFile} 2> witness.log; }
     witness() { echo $1 >&\${WITNESS[1]} && read -r <&\${WITNESS[0]} && echo "$REPLY" || cat witness.log; }
     witness check`;
   return { page: "the start of the witness", typed, shown: "lost nothing" };

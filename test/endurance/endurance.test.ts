@@ -11,7 +11,7 @@ test.skipIf(process.platform !== "linux" || !hasCompiler)(
   "every resource levels off in an endurance run of three minutes (needs Linux and gcc)",
   async () => {
     const env = { ...process.env, TMPDIR: await dataPlace() };
-    const args = ["scripts/run.mjs", "endurance", "--minutes", "3"];
+    const args = ["test/endurance/main.ts", "--minutes", "3"];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
     expect(status, stdout + stderr).toBe(0);
     expect(stdout).toContain("everything has levelled off");

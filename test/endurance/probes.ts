@@ -20,13 +20,13 @@ export class Probes {
     this.#directory = directory;
     this.#library = join(directory, "malloc-probe.so");
     this.#leakBytes = Math.round(leakMiB * MIB);
-    const source = fileURLToPath(new URL("../endurance/malloc-probe.c", import.meta.url));
+    const source = fileURLToPath(new URL("malloc-probe.c", import.meta.url));
     execFileSync("gcc", ["-shared", "-fPIC", "-pthread", "-o", this.#library, source]);
   }
 
   envOf(member: string): Record<string, string> {
     return {
-      NODE_OPTIONS: `--expose-gc --import ${new URL("member-probe.mjs", import.meta.url)}`,
+      NODE_OPTIONS: `--expose-gc --import ${new URL("member-probe.ts", import.meta.url)}`,
       LD_PRELOAD: this.#library,
       CONCLAVE_PROBE_SOCKET: join(this.#directory, `${member}.socket`),
       CONCLAVE_PROBE_MALLOC: join(this.#directory, `${member}.malloc`),

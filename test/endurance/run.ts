@@ -112,7 +112,7 @@ async function fillValueCaches(client: Client): Promise<void> {
 const sleepUntil = (atMs: number): Promise<void> => sleep(Math.max(0, atMs - performance.now()));
 
 function startClient(plan: ClientPlan): ChildProcess {
-  return fork(new URL("client.mjs", import.meta.url), [JSON.stringify(plan)], {
+  return fork(new URL("client.ts", import.meta.url), [JSON.stringify(plan)], {
     execArgv: ["--expose-gc"],
   });
 }

@@ -2,9 +2,9 @@
 // @module-tag needs/cores
 
 import { spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { seededPrng } from "@conclave/base";
 import { afterAll, expect, test } from "vitest";
-import { sourceProgram } from "../support/source-program.ts";
 import { Fuzzer, type FuzzTarget } from "./fuzzer.ts";
 import { HangGuard } from "./hang-guard.ts";
 
@@ -51,10 +51,8 @@ test("an input with a new outcome is mutated further", async () => {
 });
 
 test("an input that hangs a target is printed and ends the run", async () => {
-  await using program = await sourceProgram(
-    new URL("hanging-program.ts", import.meta.url).pathname,
-  );
-  const { signal, stderr } = spawnSync(process.execPath, [program.file], { timeout: 60_000 });
+  const program = join(import.meta.dirname, "hanging-program.ts");
+  const { signal, stderr } = spawnSync(process.execPath, [program], { timeout: 60_000 });
   expect(stderr.toString()).toContain("example hangs on cafe");
   expect(signal).toBe("SIGKILL");
 }, 90_000);

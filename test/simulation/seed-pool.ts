@@ -1,4 +1,5 @@
 import { type ChildProcess, fork } from "node:child_process";
+import { FROM_SOURCES } from "../support/source-flags.ts";
 import { formatScript, type ScriptedFault } from "./fault-script.ts";
 import type { RunReport } from "./run-report.ts";
 import { shrink } from "./shrink.ts";
@@ -7,7 +8,7 @@ import { SimulationFailure, simulate } from "./simulation.ts";
 /** Young objects have room to die in: a tenth of a run was the collector's. MiB. */
 const YOUNG_MIB = 32;
 const EXEC_ARGV = [
-  "--enable-source-maps",
+  ...FROM_SOURCES,
   `--min-semi-space-size=${YOUNG_MIB}`,
   `--max-semi-space-size=${YOUNG_MIB}`,
 ];

@@ -3,8 +3,9 @@ import { testSeeds } from "@conclave/base/testing";
 import { expect, test } from "vitest";
 import { isFullSuite } from "../support/full.ts";
 import { type CommandResult, runCommand } from "../support/run-command.ts";
+import { FROM_SOURCES } from "../support/source-flags.ts";
 
-const program = fileURLToPath(new URL("../../scripts/run.mjs", import.meta.url));
+const program = fileURLToPath(new URL("main.ts", import.meta.url));
 /** A run takes about 3 s on a slow machine that is shared. Milliseconds. */
 const SEED_TIMEOUT_MS = 6_000;
 
@@ -13,7 +14,9 @@ export function runSimulations(
   args: readonly string[],
   timeoutMs = 150_000,
 ): Promise<CommandResult> {
-  return runCommand(process.execPath, [program, "sim", "--jobs", "1", ...args], { timeoutMs });
+  return runCommand(process.execPath, [...FROM_SOURCES, program, "--jobs", "1", ...args], {
+    timeoutMs,
+  });
 }
 
 /**

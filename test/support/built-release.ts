@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
@@ -27,8 +27,12 @@ async function succeed(cwd: string, command: string, ...args: readonly string[])
 }
 
 /** Adds the SDK to a release that {@link builtRelease} has built. */
-export const buildReleasedSdk = (commit: string): Promise<void> =>
-  succeed(releaseFolder(commit), process.execPath, "scripts/build.mjs", "client");
+export function buildReleasedSdk(commit: string): Promise<void> {
+  const folder = releaseFolder(commit);
+  // The script is JavaScript up to 2.0.0.
+  const script = globSync("scripts/build.{ts,mjs}", { cwd: folder });
+  return succeed(folder, process.execPath, ...script, "client");
+}
 
 /** The CLI of a release, built as its users built it. The build is kept for other tests and later runs. */
 export function builtRelease(commit: string): Promise<string> {

@@ -7,16 +7,21 @@ import { cpuMicrosOf } from "../process-cost.ts";
 import type { Effort } from "../section.ts";
 import { figureText, median } from "../statistics.ts";
 import { canLimitCpu, cpuLimit } from "./cpu-limit.ts";
-import type { HolderResult } from "./holder.ts";
 import type { Table } from "./table.ts";
 
-/** Relative to the bundled file. */
-const program = fileURLToPath(new URL("./application-holder.mjs", import.meta.url));
+const program = fileURLToPath(new URL("holder.mjs", import.meta.url));
 const LIMITS_MILLICORES = [250, 100, 50];
 /** The two phases together last for two TTLs of the default session. */
 const PHASE_MS = 10_000;
 const LOCKS_PER_SECOND = 10;
 const WAIT_MS = 120_000;
+
+/** The last line of holder.mjs. */
+interface HolderResult {
+  readonly isKept: boolean;
+  /** The time of each cycle of a lock. */
+  readonly cyclesMs: readonly number[];
+}
 
 /** The CPU use of the busiest member and of the holder during `phase`, in millicores. */
 async function usageDuring(pids: readonly number[], phase: Promise<unknown>): Promise<string> {

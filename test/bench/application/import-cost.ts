@@ -6,8 +6,8 @@ import type { Effort } from "../section.ts";
 import { median } from "../statistics.ts";
 import type { Table } from "./table.ts";
 
-/** The folder `test`, relative to the bundled file. It resolves all the libraries. */
-const folder = fileURLToPath(new URL("..", import.meta.url));
+/** The folder `test`, which resolves all the libraries. */
+const folder = fileURLToPath(new URL("../..", import.meta.url));
 
 const LIBRARIES = [
   { title: "`conclave/client`", imports: { createClient: "@conclave/client" } },

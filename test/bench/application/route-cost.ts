@@ -10,8 +10,7 @@ import { median } from "../statistics.ts";
 import type { Mode } from "./route.ts";
 import type { Table } from "./table.ts";
 
-/** Relative to the bundled file. */
-const program = fileURLToPath(new URL("./application-route.mjs", import.meta.url));
+const program = fileURLToPath(new URL("route.ts", import.meta.url));
 const AWAITS = [0, 100, 1_000];
 const CONNECTIONS = 16;
 /** Short runs alternate often, so that a change in the machine's speed affects all modes alike. */

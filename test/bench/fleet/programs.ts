@@ -17,7 +17,7 @@ export class Program<Report> implements Disposable {
   readonly #child: ChildProcess;
 
   constructor(name: "clients" | "sender" | "witness", args: readonly string[]) {
-    const file = fileURLToPath(new URL(`fleet-${name}.mjs`, import.meta.url));
+    const file = fileURLToPath(new URL(`${name}.ts`, import.meta.url));
     // Every client would warn about the outage that the benchmark causes.
     const execArgv = ["--expose-gc", "--disable-warning=CONCLAVE_OUTAGE"];
     if (name === "clients") execArgv.push(...FLEET_GC_FLAGS);

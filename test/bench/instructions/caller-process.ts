@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-const PROGRAM = fileURLToPath(new URL("../bench/instructions/caller.mjs", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("caller.mjs", import.meta.url));
 
 /** A process that runs lock cycles on request. */
 export class CallerProcess implements Disposable {

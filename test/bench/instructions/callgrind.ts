@@ -7,7 +7,7 @@ import { eventually } from "../../support/eventually.ts";
 import { valgrind } from "../../support/tools.ts";
 import { instructionsByFunction } from "./profile.ts";
 
-const PROBE = fileURLToPath(new URL("../bench/instructions/probe.mjs", import.meta.url));
+const PROBE = fileURLToPath(new URL("probe.mjs", import.meta.url));
 const PROBE_TIMEOUT_MS = 120_000;
 
 /** Functions that run too rarely to be spread evenly over the samples. None calls another. */

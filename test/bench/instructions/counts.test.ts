@@ -9,7 +9,7 @@ import { strace, valgrind } from "../../support/tools.ts";
 import recorded from "./recorded.json";
 import { RUNTIME } from "./section.ts";
 
-const PROGRAM = fileURLToPath(new URL("../../../scripts/run.mjs", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../main.ts", import.meta.url));
 const RESULTS = new URL("../../../.cache/instructions/counts.json", import.meta.url);
 const TIMEOUT_MS = 1_500_000;
 const RISE_MAX = 1.05;
@@ -21,7 +21,7 @@ const reason = missing.map((name) => ` (${name}: not installed)`).join("");
 test.skipIf(missing.length > 0)(
   `no count of a lock cycle is more than 5 % above the recorded one${reason}`,
   async () => {
-    const args = [PROGRAM, "bench", "instructions"];
+    const args = [PROGRAM, "instructions"];
     const { code, stderr } = await runCommand(process.execPath, args, { timeoutMs: TIMEOUT_MS });
     expect(code, stderr).toBe(0);
     const { counts } = JSON.parse(readFileSync(RESULTS, "utf8"));

@@ -11,7 +11,7 @@ import { MEMBER_ROUNDS, SDK_ROUNDS, TASKS, workPerCycle } from "./work.ts";
 import { writesPerCycle } from "./writes.ts";
 
 const TITLE = "The work of a lock cycle";
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const RESULTS = join(ROOT, ".cache/instructions");
 /** Counts can be compared only if this is the same. */
 export const RUNTIME: string = `Node ${process.versions.node} on ${process.arch}`;

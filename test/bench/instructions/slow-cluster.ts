@@ -8,7 +8,7 @@ import type { ProcessCluster } from "../../support/process-cluster.ts";
 /** Node's arguments. */
 export const SLOW_CLOCK: readonly string[] = [
   "--import",
-  fileURLToPath(new URL("../bench/instructions/slow-clock.mjs", import.meta.url)),
+  fileURLToPath(new URL("slow-clock.mjs", import.meta.url)),
 ];
 const START_TIMEOUT_MS = 600_000;
 

@@ -6,8 +6,7 @@ import { ascending } from "../statistics.ts";
 import type { BenchServer, Measurement, Row } from "./row.ts";
 import type { Shift, Work } from "./worker.ts";
 
-/** Relative to the bundled file. */
-const workerFile = fileURLToPath(new URL("./worker.mjs", import.meta.url));
+const workerFile = fileURLToPath(new URL("worker.ts", import.meta.url));
 
 /** The processes that run one row with one library. They serve all rounds, so they need only one warm-up. */
 export class Workers implements AsyncDisposable {

@@ -47,7 +47,7 @@ export function redis(appendfsync: "everysec" | "always", count: 1 | 3 = 1) {
 export function floor(count: 1 | 3) {
   return async (): Promise<BenchServer> => {
     const directory = await mkdtemp(join(tmpdir(), "bench-floor-"));
-    const program = fileURLToPath(new URL("./floor-server.mjs", import.meta.url));
+    const program = fileURLToPath(new URL("../locks/floor-server.ts", import.meta.url));
     const start = async (role: string, port: string, ...followers: readonly string[]) => {
       const args = [program, role, port, join(directory, port), ...followers];
       const server = new RunningCommand(process.execPath, args);

@@ -19,8 +19,7 @@ import {
 } from "../../support/tools.ts";
 import { redis } from "../sdk/servers.ts";
 
-/** Relative to the bundled file. */
-const holderFile = fileURLToPath(new URL("./takeover-holder.mjs", import.meta.url));
+const holderFile = fileURLToPath(new URL("holder.ts", import.meta.url));
 const WAIT_MS = 60_000;
 
 /** A running lock server. */

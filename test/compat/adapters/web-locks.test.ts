@@ -8,14 +8,13 @@ import { promisify } from "node:util";
 import { webLocks } from "@conclave/client/web-locks";
 import { simulate } from "@conclave/testing";
 import { beforeAll, describe, expect, test } from "vitest";
-import { sourceProgram } from "../../support/source-program.ts";
 import { WEB_LOCKS_SCENARIOS } from "./web-locks-scenarios.ts";
 
 describe("webLocks compared with navigator.locks", () => {
   let original: Record<string, unknown>;
   beforeAll(async () => {
-    await using program = await sourceProgram(join(import.meta.dirname, "web-locks-program.ts"));
-    original = JSON.parse((await promisify(execFile)(process.execPath, [program.file])).stdout);
+    const program = join(import.meta.dirname, "web-locks-program.ts");
+    original = JSON.parse((await promisify(execFile)(process.execPath, [program])).stdout);
   }, 60_000);
 
   test.each(Object.entries(WEB_LOCKS_SCENARIOS))("behaves the same: %s", (title, scenario) =>

@@ -1,10 +1,11 @@
-// @ts-check
 /**
- * `npm run record -- [--format KIND=NAME …]`: records the data, messages and interfaces of the current commit as the release that
- * package.json names, and adds it to releases/index.json. Each `--format` names a format that is new, such as `data="command batch 7"`.
+ * `npm run record -- [--format KIND=NAME …]`: records the data, messages and interfaces of the
+ * current commit as the release that package.json names, and adds it to releases/index.json. Each
+ * `--format` names a format that is new, such as `data="command batch 7"`.
  *
- * `--label LABEL [PART …]` records a commit between two releases instead, such as one that adds a stored format: all its parts, or the named ones.
- * `--checkout DIRECTORY` records another checkout, which must be built.
+ * `--label LABEL [PART …]` records a commit between two releases instead, such as one that adds a
+ * stored format: all its parts, or the named ones. `--checkout DIRECTORY` records another checkout,
+ * which must be built.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -46,10 +47,9 @@ function parseOptions() {
   }
 }
 
-/** @param {readonly string[]} options the values of `--format` */
-function formatsOf(options) {
-  /** @type {Record<string, string[]>} */
-  const formats = {};
+/** @param options the values of `--format` */
+function formatsOf(options: readonly string[]) {
+  const formats: Record<string, string[]> = {};
   for (const option of options) {
     const kind = FORMAT_KINDS.find((each) => option.startsWith(`${each}=`));
     const name = option.slice(`${kind}=`.length);
@@ -62,9 +62,8 @@ function formatsOf(options) {
   return formats;
 }
 
-/** @param {string} checkout */
-function commitOf(checkout) {
-  const git = (/** @type {string[]} */ ...args) =>
+function commitOf(checkout: string) {
+  const git = (...args: string[]) =>
     execFileSync("git", args, { cwd: checkout, encoding: "utf8" }).trim();
   const changes = git("status", "--porcelain", "--", "packages", "package.json");
   if (changes !== "") throw new CommandFailed(`commit these changes first:\n${changes}`);

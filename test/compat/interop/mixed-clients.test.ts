@@ -1,6 +1,7 @@
 // @module-tag compatibility
 // @module-tag needs/processes
 
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { seededPrng } from "@conclave/base";
 import { chooseSeed, replayCommand } from "@conclave/base/testing";
@@ -9,7 +10,6 @@ import { beforeAll, expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { buildGoProgram, goWithEtcd } from "../../support/go-program.ts";
 import { scaled } from "../../support/scale.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 import { etcdctl, pythonEtcd3 } from "../../support/tools.ts";
 import { type Contender, ContenderProcess } from "./contender-process.ts";
 import { Contest, type Run } from "./contest.ts";
@@ -68,15 +68,13 @@ function suite(recipe: Recipe): void {
       let who: readonly string[];
 
       beforeAll(async () => {
-        await using sdk = await sourceProgram(
-          fileURLToPath(new URL("./contender.ts", import.meta.url)),
-        );
+        const sdk = join(import.meta.dirname, "contender.ts");
         const go = buildGoProgram("compat/interop/go", "go-contender");
         const [endpoint = ""] = server.deployment.endpoints;
         const space = server.prefix(recipe);
         const [name, register] = [`${space}queue`, `${space}register`];
         const settings = { recipe, endpoint, name, register, ttlSeconds: 3, holdMs: 10 };
-        const all = contenders({ ...settings, waitMsMax: 30_000 }, { sdk: sdk.file, go });
+        const all = contenders({ ...settings, waitMsMax: 30_000 }, { sdk, go });
         await using contest = new Contest(all, seededPrng(SEED));
         who = all.map(({ reports }) => reports.who);
         await using client = await connect(endpoint);

@@ -2,24 +2,19 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { join } from "node:path";
+import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import { isQuick } from "../../support/quick.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 /** A stall of the machine can exceed the default. */
 const timeout = "30s";
 
-let program: Awaited<ReturnType<typeof sourceProgram>>;
-beforeAll(async () => {
-  program = await sourceProgram(fileURLToPath(new URL("limiter-program.ts", import.meta.url)));
-});
-afterAll(() => program[Symbol.asyncDispose]());
+const program = join(import.meta.dirname, "limiter-program.ts");
 
 describeEachServer(
   "a limiter",
@@ -200,7 +195,7 @@ describeEachServer(
         const [endpoint = ""] = server.deployment.endpoints;
         const start = (wrongByMs: number) =>
           new RunningCommand(process.execPath, [
-            program.file,
+            program,
             ...[endpoint, clients.namespace, rate, perMs, wrongByMs].map(String),
           ]);
         const processes = [0, 3_600_000, -7_200_000, 86_400_000].map(start);

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
-import { simulationBuild } from "../../../scripts/simulation-build.mjs";
 import { editSource, type SourceEdit } from "../../support/source-edit.ts";
 
 /** The simulators with the sources that they run, one program, as if the edits had been made. */
@@ -10,13 +9,35 @@ export async function bundleHunt(
   edits: readonly SourceEdit[],
   outfile: string,
 ): Promise<void> {
-  const entryPoints = ["test/simulation/mutants/hunt.ts"];
   await build({
-    ...simulationBuild(root, [editedSources(root, edits)]),
-    entryPoints,
+    absWorkingDir: root,
+    entryPoints: ["test/simulation/mutants/hunt.ts"],
     outfile,
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    target: "node26",
+    conditions: ["conclave-source"],
+    plugins: [leftOut, editedSources(root, edits)],
+    banner: {
+      js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',
+    },
   });
 }
+
+/** A simulated cluster has its disks in memory, runs in one thread, and serves no console. */
+const leftOut: Plugin = {
+  name: "left-out",
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^level$|\?(script|page)$/ }, ({ path }) => ({
+      path,
+      namespace: "left-out",
+    }));
+    onLoad({ filter: /.*/, namespace: "left-out" }, () => ({
+      contents: "export let Level, script, style; export default undefined;",
+    }));
+  },
+};
 
 function editedSources(root: string, edits: readonly SourceEdit[]): Plugin {
   return {

@@ -2,26 +2,22 @@
 // @module-tag network
 // @module-tag needs/processes
 
-import { writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import type { SessionOptions } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
 import { Redlock } from "@conclave/client/redlock";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { TokenServer } from "../../../packages/client/src/testing/token-server.ts";
 import { blockThread } from "../../contract/client/block-thread.ts";
 import { clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 import { missingOf, prlimit } from "../../support/tools.ts";
 
-let program: Awaited<ReturnType<typeof sourceProgram>>;
-beforeAll(async () => {
-  program = await sourceProgram(fileURLToPath(new URL("blocked-program.ts", import.meta.url)));
-});
-afterAll(() => program[Symbol.asyncDispose]());
+const program = join(import.meta.dirname, "blocked-program.ts");
 
 const MAIN = { ttl: "30s", keepalive: "main" } as const;
 const WORKER = { ...SHORTEST_SESSION, keepalive: "worker", stallLimit: "1m" } as const;
@@ -65,7 +61,7 @@ describeEachServer(
     function start(scenario: string, session: SessionOptions, ms: number, flags: string[] = []) {
       const options = JSON.stringify({ namespace: clients.namespace, session });
       const args = [server.deployment.endpoints[0]!, options, scenario, `${ms}`];
-      return new RunningCommand(process.execPath, [...flags, program.file, ...args]);
+      return new RunningCommand(process.execPath, [...flags, program, ...args]);
     }
 
     test.each([
@@ -134,7 +130,7 @@ describeEachServer(
       const auth = { username: "alice", password: "open-sesame" };
       const args = [await member.start(), JSON.stringify({ auth, session: WORKER })];
       await using holder = new RunningCommand(process.execPath, [
-        program.file,
+        program,
         ...args,
         "session",
         "8000",
@@ -270,7 +266,8 @@ describeEachServer(
     }, 20_000);
 
     test("does not run the preloads of NODE_OPTIONS again in the thread", async () => {
-      const preload = `${program.file}.preload.cjs`;
+      await using directory = await mkdtempDisposable(join(tmpdir(), "preload-"));
+      const preload = join(directory.path, "preload.cjs");
       await writeFile(preload, 'require("node:fs").writeSync(1, "preloaded ");');
       vi.stubEnv("NODE_OPTIONS", `--require ${JSON.stringify(preload)}`);
       await using holder = start("redlock", MAIN, 0);

@@ -1,18 +1,13 @@
 // @module-tag shutdown
 // @module-tag needs/processes
 
-import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { join } from "node:path";
+import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 
-let program: Awaited<ReturnType<typeof sourceProgram>>;
-beforeAll(async () => {
-  program = await sourceProgram(fileURLToPath(new URL("closed-program.ts", import.meta.url)));
-});
-afterAll(() => program[Symbol.asyncDispose]());
+const program = join(import.meta.dirname, "closed-program.ts");
 
 describeEachServer(
   "a process whose callbacks outlast its client",
@@ -20,7 +15,7 @@ describeEachServer(
     const clients = clientsOf(server);
 
     async function run(scenario: string) {
-      const args = [program.file, server.deployment.endpoints[0]!, clients.namespace, scenario];
+      const args = [program, server.deployment.endpoints[0]!, clients.namespace, scenario];
       await using command = new RunningCommand(process.execPath, args);
       return await command.result(40_000);
     }

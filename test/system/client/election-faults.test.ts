@@ -2,23 +2,18 @@
 // @module-tag needs/processes
 
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { ConclaveError } from "@conclave/client";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { HeldCaller } from "../../contract/client/failure-modes/held-caller.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 
-let program: Awaited<ReturnType<typeof sourceProgram>>;
-beforeAll(async () => {
-  program = await sourceProgram(fileURLToPath(new URL("leader-program.ts", import.meta.url)));
-});
-afterAll(() => program[Symbol.asyncDispose]());
+const program = join(import.meta.dirname, "leader-program.ts");
 
 describeEachServer(
   "SDK leaders under faults",
@@ -133,7 +128,7 @@ describeEachServer(
         const blocker = await clients.connect();
         const term = state === "waits" ? await blocker.election("e").campaign() : null;
         await using leader = new RunningCommand(process.execPath, [
-          program.file,
+          program,
           endpoint,
           clients.namespace,
         ]);

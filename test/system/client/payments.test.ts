@@ -1,14 +1,13 @@
 // @module-tag jobs
 // @module-tag needs/processes
 
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 import { PaymentService } from "./payment-service.ts";
 
 const ORDERS = 45;
@@ -19,13 +18,9 @@ const ENDED = 3;
 /** How many payments a worker has begun. */
 const paysOf = (stdout: string): number => stdout.split("pays").length - 1;
 
-let program: Awaited<ReturnType<typeof sourceProgram>>;
+const program = join(import.meta.dirname, "payer-program.ts");
 let payments: PaymentService;
 let service: string;
-beforeAll(async () => {
-  program = await sourceProgram(fileURLToPath(new URL("payer-program.ts", import.meta.url)));
-});
-afterAll(() => program[Symbol.asyncDispose]());
 beforeEach(async () => {
   payments = new PaymentService();
   service = await payments.start();
@@ -39,7 +34,7 @@ describeEachServer(
 
     const startPayer = (ttlMs: number) => {
       const [endpoint = ""] = server.deployment.endpoints;
-      const args = [program.file, endpoint, clients.namespace, service, `${ORDERS}`, `${ttlMs}`];
+      const args = [program, endpoint, clients.namespace, service, `${ORDERS}`, `${ttlMs}`];
       // The restarts of the server can outlast the short TTL.
       return new RunningCommand(process.execPath, [
         "--disable-warning=CONCLAVE_OUTAGE",

@@ -6,11 +6,10 @@ import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Client } from "@conclave/client";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer, type ServerUnderTest } from "../../support/each-server.ts";
 import { runCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 import { conclaveServer } from "../../support/tools.ts";
 
 interface Checkpoint {
@@ -23,11 +22,7 @@ const COUNT = 6;
 const PATIENCE = { timeout: 60_000, interval: 100 };
 const TIMEOUT_MS = 240_000;
 
-let program: Awaited<ReturnType<typeof sourceProgram>>;
-beforeAll(async () => {
-  program = await sourceProgram(join(import.meta.dirname, "shards-program.ts"));
-}, 60_000);
-afterAll(() => program[Symbol.asyncDispose]());
+const program = join(import.meta.dirname, "shards-program.ts");
 
 /** @param settleMs empty for the default */
 function startProcess(
@@ -36,7 +31,7 @@ function startProcess(
   name: string,
   settleMs = "250",
 ): ChildProcess {
-  const args = [program.file, server.deployment.endpoints.join(), namespace, name, settleMs];
+  const args = [program, server.deployment.endpoints.join(), namespace, name, settleMs];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "inherit"] });
   onTestFinished(() => void child.kill("SIGKILL"));
   return child;

@@ -2,24 +2,16 @@
 // @module-tag needs/processes
 // @module-tag ci
 
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { closeOnSignals } from "@conclave/client/shutdown";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 
-let program: Awaited<ReturnType<typeof sourceProgram>>;
-let signalsProgram: typeof program;
-beforeAll(async () => {
-  signalsProgram = await sourceProgram(
-    fileURLToPath(new URL("signals-program.ts", import.meta.url)),
-  );
-  program = await sourceProgram(fileURLToPath(new URL("shutdown-program.ts", import.meta.url)));
-}, 120_000);
-afterAll(() => Promise.all([program, signalsProgram].map((each) => each[Symbol.asyncDispose]())));
+const program = join(import.meta.dirname, "shutdown-program.ts");
+const signalsProgram = join(import.meta.dirname, "signals-program.ts");
 
 describeEachServer(
   "SDK shutdown",
@@ -29,7 +21,7 @@ describeEachServer(
     /** Starts a holder with a TTL of 30 s, and signals it. Returns its output and how it exited. */
     async function endHolder(endsAfterMs: number, grace: string) {
       const [endpoint = ""] = server.deployment.endpoints;
-      const args = [program.file, endpoint, clients.namespace, `${endsAfterMs}`, grace];
+      const args = [program, endpoint, clients.namespace, `${endsAfterMs}`, grace];
       await using holder = new RunningCommand(process.execPath, args);
       await holder.waitForOutput(/held/);
       holder.kill("SIGTERM");
@@ -129,12 +121,7 @@ describeEachServer(
     const warns = (text: string) => ({ ...quiet, stderr: expect.stringContaining(text) });
 
     async function run(scenario: string) {
-      const args = [
-        signalsProgram.file,
-        server.deployment.endpoints[0]!,
-        clients.namespace,
-        scenario,
-      ];
+      const args = [signalsProgram, server.deployment.endpoints[0]!, clients.namespace, scenario];
       return await new RunningCommand(process.execPath, args).result();
     }
 

@@ -1,17 +1,16 @@
 // @module-tag locks
 // @module-tag needs/processes
 
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { fenceHeaders } from "@conclave/client/fencing";
 import { Redis } from "ioredis";
 import Redlock from "redlock";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import { startRedis } from "../../support/redis-process.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 import { missingOf, redisServer } from "../../support/tools.ts";
 import { AccountService, readBalance, writeBalance } from "./account-service.ts";
 
@@ -25,15 +24,9 @@ interface Line {
 const machineNowMs = () => Number(process.hrtime.bigint()) / 1e6;
 
 /** The program that holds a lock, and the account that it works on. */
-let program: Awaited<ReturnType<typeof sourceProgram>>;
+const program = join(import.meta.dirname, "stopped-holder-program.ts");
 let account: AccountService;
 let address: string;
-beforeAll(async () => {
-  program = await sourceProgram(
-    fileURLToPath(new URL("stopped-holder-program.ts", import.meta.url)),
-  );
-});
-afterAll(() => program[Symbol.asyncDispose]());
 beforeEach(async () => {
   account = new AccountService();
   address = await account.start();
@@ -42,7 +35,7 @@ afterEach(() => account[Symbol.asyncDispose]());
 
 /** Starts a holder, pauses it during `/think`, runs `meanwhile`, and resumes it. Returns its output, and the time at which it resumed. */
 async function stopHolder(args: readonly string[], meanwhile: () => Promise<void>) {
-  await using holder = new RunningCommand(process.execPath, [program.file, address, ...args]);
+  await using holder = new RunningCommand(process.execPath, [program, address, ...args]);
   await holder.waitForOutput(/"held"/);
   await eventually(() => expect(account.thinkers).toBe(1));
   holder.kill("SIGSTOP");

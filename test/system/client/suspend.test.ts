@@ -3,27 +3,25 @@
 
 /** In a suspend of a Linux machine, only the wall clock and the uptime advance. */
 import { execFile } from "node:child_process";
+import { mkdtempDisposable } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { startServer } from "@conclave/server";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { sourceProgram } from "../../support/source-program.ts";
+import { describe, expect, test } from "vitest";
 
 describe.skipIf(process.platform !== "linux")("a suspend (needs Linux)", () => {
-  let program: Awaited<ReturnType<typeof sourceProgram>>;
-  beforeAll(async () => {
-    program = await sourceProgram(join(import.meta.dirname, "suspended-program.ts"));
-  });
-  afterAll(() => program[Symbol.asyncDispose]());
+  const program = join(import.meta.dirname, "suspended-program.ts");
 
   async function run(variant: string): Promise<unknown> {
+    await using directory = await mkdtempDisposable(join(tmpdir(), "suspend-"));
     await using server = await startServer({
-      dataDirectory: `${program.file}-${variant}`,
+      dataDirectory: directory.path,
       logLevel: "fatal",
       listenClientUrls: ["http://127.0.0.1:0"],
       listenPeerUrls: ["http://127.0.0.1:0"],
     });
-    const args = [program.file, server.clientUrls[0]!, variant];
+    const args = [program, server.clientUrls[0]!, variant];
     return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout);
   }
 

@@ -2,13 +2,12 @@
 // @module-tag leases
 // @module-tag needs/processes
 
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type RunningServer, startServer } from "../../../packages/server/src/lifecycle/server.ts";
 import { IN_MEMORY } from "../../../packages/server/src/testing/running-member.ts";
 import { CertificateAuthority } from "../../support/certificates.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 import { deno, missingOf, openssl } from "../../support/tools.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -16,13 +15,11 @@ vi.setConfig({ testTimeout: 60_000 });
 const missing = missingOf([openssl]);
 
 describe.skipIf(missing !== "")(`the standby thread${missing}`, () => {
-  let program: Awaited<ReturnType<typeof sourceProgram>>;
+  const program = join(import.meta.dirname, "worker-trust-program.ts");
   let authority: CertificateAuthority;
   let server: RunningServer;
 
   beforeAll(async () => {
-    const source = new URL("worker-trust-program.ts", import.meta.url);
-    program = await sourceProgram(fileURLToPath(source));
     authority = await CertificateAuthority.create();
     const pair = await authority.issue("localhost", "127.0.0.1");
     server = await startServer({
@@ -33,7 +30,7 @@ describe.skipIf(missing !== "")(`the standby thread${missing}`, () => {
   }, 60_000);
   afterAll(async () => {
     await server.close();
-    await Promise.all([program, authority].map((each) => each[Symbol.asyncDispose]()));
+    await authority[Symbol.asyncDispose]();
   });
 
   async function run(use: string, trust: string) {
@@ -43,7 +40,7 @@ describe.skipIf(missing !== "")(`the standby thread${missing}`, () => {
       ...(flags.length > 0 && { SSL_CERT_FILE: ca }),
       ...(trust === "withdrawn" && { NODE_EXTRA_CA_CERTS: ca }),
     };
-    const args = [...flags, program.file, server.clientUrls[0]!, use, trust, ca];
+    const args = [...flags, program, server.clientUrls[0]!, use, trust, ca];
     await using command = new RunningCommand(process.execPath, args, { env });
     const { stdout, stderr } = await command.result(50_000);
     return { stdout, stderr, warnings: stderr.match(/CONCLAVE_KEEPALIVE_WORKER.*/g) ?? [] };
@@ -65,16 +62,7 @@ describe.skipIf(missing !== "")(`the standby thread${missing}`, () => {
     async (use) => {
       const ca = authority.ca.certFile;
       const flags = ["--allow-net", "--allow-read", "--allow-env", "--allow-sys=hostname,osUptime"];
-      const args = [
-        "run",
-        "--no-config",
-        ...flags,
-        program.file,
-        server.clientUrls[0]!,
-        use,
-        "",
-        ca,
-      ];
+      const args = ["run", "--no-config", ...flags, program, server.clientUrls[0]!, use, "", ca];
       const env = { DENO_CERT: ca, DENO_NO_UPDATE_CHECK: "1" };
       await using command = new RunningCommand(deno.path, args, { env });
       const { stdout, stderr } = await command.result(50_000);
@@ -83,10 +71,9 @@ describe.skipIf(missing !== "")(`the standby thread${missing}`, () => {
   );
 
   test("with a certificate in files, a client trusts a default CA that is added later", async () => {
-    const source = new URL("added-ca-program.ts", import.meta.url);
-    await using added = await sourceProgram(fileURLToPath(source));
+    const added = join(import.meta.dirname, "added-ca-program.ts");
     const { certFile, keyFile } = await authority.issue("client");
-    const args = [added.file, server.clientUrls[0]!, authority.ca.certFile, certFile, keyFile];
+    const args = [added, server.clientUrls[0]!, authority.ca.certFile, certFile, keyFile];
     await using command = new RunningCommand(process.execPath, args);
     const { stdout, stderr } = await command.result(50_000);
     expect(stdout, stderr).toBe("refused\nconnected\n");

@@ -4,10 +4,9 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { connect } from "@conclave/client";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { sourceProgram } from "../../support/source-program.ts";
 import { chromium, missingOf } from "../../support/tools.ts";
 import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
 import { addEntry, at, fillShop, startMember } from "./shop.ts";
@@ -22,10 +21,8 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
     "a user finds the dead holder behind a hanging job in two clicks, and releases its lock",
     async () => {
       const { url, client } = await startMember();
-      await using program = await sourceProgram(
-        fileURLToPath(new URL("holder-program.ts", import.meta.url)),
-      );
-      const holder = spawn(process.execPath, [program.file, url, "reports/close"]);
+      const program = join(import.meta.dirname, "holder-program.ts");
+      const holder = spawn(process.execPath, [program, url, "reports/close"]);
       onTestFinished(() => void holder.kill("SIGKILL"));
       await once(holder.stdout, "data");
       const waiting = client.locks.acquire("reports/close", { label: "month end" });

@@ -7,7 +7,6 @@ import { type AddressInfo, connect as connectTcp, createServer, type Socket } fr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { Status } from "@conclave/base";
 import { type Client, type ConnectOptions, connect } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
@@ -20,7 +19,6 @@ import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 import {
   conclaveServer,
   etcdServer,
@@ -34,16 +32,14 @@ import {
 const FAST = { ttl: "10m", fastFailover: true } as const;
 const WAIT_MS = 30_000;
 
-let program: Awaited<ReturnType<typeof sourceProgram>>;
+const program = join(import.meta.dirname, "holder-program.ts");
 let cluster: ProcessCluster;
 let namespaces = 0;
 beforeAll(async () => {
-  program = await sourceProgram(fileURLToPath(new URL("holder-program.ts", import.meta.url)));
   cluster = await ProcessCluster.start({ kind: "conclave", members: 3 });
 }, 60_000);
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
-  await program[Symbol.asyncDispose]();
 });
 
 function started(file: string, args: readonly string[]): RunningCommand {
@@ -88,7 +84,7 @@ async function startHolder(endpoints: readonly string[], setup: Setup = {}) {
   namespaces += 1;
   const options = { namespace: `${ALLOWED_PREFIX}${namespaces}/`, ...setup.options };
   const json = JSON.stringify({ session: FAST, timeout: WAIT_MS, ...options });
-  const args = ["--expose-gc", program.file, JSON.stringify(endpoints), json, place];
+  const args = ["--expose-gc", program, JSON.stringify(endpoints), json, place];
   const child = started(process.execPath, args);
   const reasons = () => child.stdout.split("\n").filter((line) => /^[a-z-]+$/.test(line));
   const reports = (expected: string, after = 0) =>

@@ -3,11 +3,10 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { Network, separateHosts } from "../../support/hosts/network.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 import { missingOf, python } from "../../support/tools.ts";
 
 /** Answers each message with the host's name. */
@@ -112,9 +111,8 @@ describe.skipIf(missing !== "")(`separate hosts${missing}`, { timeout: 60_000 },
   });
 
   test("a killed test leaves no process and no file behind", async () => {
-    const path = fileURLToPath(new URL("abandoning-program.ts", import.meta.url));
-    await using program = await sourceProgram(path);
-    await using owner = new RunningCommand(process.execPath, [program.file]);
+    const program = join(import.meta.dirname, "abandoning-program.ts");
+    await using owner = new RunningCommand(process.execPath, [program]);
     const [pid, directory = ""] = (await owner.waitForOutput(/\n/, 30_000)).trim().split(" ");
     const isAlive = () => existsSync(`/proc/${pid}/ns/net`);
     expect([isAlive(), existsSync(directory)]).toEqual([true, true]);

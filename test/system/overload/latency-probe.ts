@@ -1,5 +1,5 @@
+import { join } from "node:path";
 import { RunningCommand } from "../../support/run-command.ts";
-import { sourceProgram } from "../../support/source-program.ts";
 
 /** Latencies of one kind, ms. */
 export interface Latencies {
@@ -19,18 +19,15 @@ export interface Measurements {
 /** Measures keep-alive and put latencies from a separate process while the server is under load. */
 export class LatencyProbe implements AsyncDisposable {
   readonly #command: RunningCommand;
-  readonly #program: AsyncDisposable;
   #linesTaken = 0;
 
-  private constructor(command: RunningCommand, program: AsyncDisposable) {
+  private constructor(command: RunningCommand) {
     this.#command = command;
-    this.#program = program;
   }
 
   static async begin(endpoint: string): Promise<LatencyProbe> {
-    const program = await sourceProgram(new URL("latency-program.ts", import.meta.url).pathname);
-    const command = new RunningCommand(process.execPath, [program.file, endpoint]);
-    return new LatencyProbe(command, program);
+    const program = join(import.meta.dirname, "latency-program.ts");
+    return new LatencyProbe(new RunningCommand(process.execPath, [program, endpoint]));
   }
 
   /** Returns the measurements since the previous call. */
@@ -46,7 +43,6 @@ export class LatencyProbe implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#command[Symbol.asyncDispose]();
-    await this.#program[Symbol.asyncDispose]();
   }
 }
 

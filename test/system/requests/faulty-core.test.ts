@@ -1,15 +1,11 @@
-// @module-tag http
-// @module-tag needs/processes
-
-import { symlink } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { sourceProgram } from "../../support/source-program.ts";
+import { FROM_SOURCES } from "../../support/source-flags.ts";
 import { type Exchange, overHttp1, overHttp2, overWebSocket, type Protocol } from "./exchanges.ts";
 import { startWriter } from "./steady-writer.ts";
 
-const LEVEL = join(import.meta.dirname, "../../../packages/server/dist/level");
+const PROGRAM = join(import.meta.dirname, "faulty-core-program.ts");
 const WATCH = { method: "POST", path: "/v3/watch", body: '{"create_request":{"key":"YQ=="}}' };
 const EVENTS = { method: "GET", path: "/v3/text/watch?key=a" };
 
@@ -30,9 +26,7 @@ const CASES: readonly (readonly [fault: string, Protocol, Exchange])[] = [
 
 // The cluster also fails the test if the boundary has caught anything.
 test("an exception of the core ends the member when it passes through the gateway", async () => {
-  await using program = await sourceProgram(join(import.meta.dirname, "faulty-core-program.ts"));
-  await symlink(LEVEL, join(dirname(program.file), "level"));
-  const command = [process.execPath, program.file];
+  const command = [process.execPath, ...FROM_SOURCES, PROGRAM];
   await using cluster = await ProcessCluster.start({ members: 3, command });
   const writer = await startWriter(cluster.urls);
   for (const [fault, protocol, exchange] of CASES) {

@@ -1,19 +1,23 @@
-// @ts-check
 /** Adds recorded files to the index. */
+
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Recording, ReleaseIndex } from "../../../support/releases.ts";
 import { filesIn } from "../../../support/releases.ts";
 
 /**
  * Appends a recording, and stores those of its files that differ from the previous release's.
- * @param {import("../../../support/releases.ts").ReleaseIndex} index is outdated afterwards
- * @param {Omit<import("../../../support/releases.ts").Recording, "unchanged">} recording with a version that the index does not list
- * @param {string} recorded the folder with all its files
+ * @param index is outdated afterwards
+ * @param recording with a version that the index does not list
+ * @param recorded the folder with all its files
  */
-export function addRecording(index, recording, recorded) {
+export function addRecording(
+  index: ReleaseIndex,
+  recording: Omit<Recording, "unchanged">,
+  recorded: string,
+) {
   const previous = index.releases.at(-1)?.version;
-  /** @param {string} name */
-  const isUnchanged = (name) =>
+  const isUnchanged = (name: string) =>
     previous !== undefined &&
     index.filesOf(previous).includes(name) &&
     readFileSync(index.pathOf(previous, name)).equals(readFileSync(join(recorded, name)));

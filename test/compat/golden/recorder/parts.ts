@@ -1,15 +1,19 @@
-// @ts-check
-/** Records the parts of a built checkout. The recorder's imports from `packages/` resolve to the checkout, so it runs that commit's code. */
+/**
+ * Records the parts of a built checkout. The recorder's imports from `packages/` resolve to the
+ * checkout, so it runs that commit's code.
+ */
+
 import { rmSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
+import type { Plugin } from "esbuild";
 import { build } from "esbuild";
 import { CommandFailed, root, run } from "../../../../scripts/commands.ts";
 import { recordFencing, recordRedlockAdapter, recordSdk } from "./sdk.ts";
 
 export const PARTS = ["alone", "cluster", "backups", "offered", "sdk", "redlock", "fencing"];
 
-/** @param {string} checkout @param {string} target the folder for the files @param {readonly string[]} parts */
-export async function recordParts(checkout, target, parts) {
+/** @param target the folder for the files */
+export async function recordParts(checkout: string, target: string, parts: readonly string[]) {
   if (parts.includes("sdk")) await recordSdk(checkout, target);
   if (parts.includes("redlock")) await recordRedlockAdapter(checkout, target);
   if (parts.includes("fencing")) await recordFencing(checkout, target);
@@ -36,8 +40,7 @@ export async function recordParts(checkout, target, parts) {
   }
 }
 
-/** @param {string} checkout @returns {import("esbuild").Plugin} */
-const packagesOf = (checkout) => ({
+const packagesOf = (checkout: string): Plugin => ({
   name: "packages-of-checkout",
   setup({ onResolve, resolve }) {
     onResolve({ filter: /./ }, async ({ path, pluginData, ...args }) => {
@@ -53,10 +56,10 @@ const packagesOf = (checkout) => ({
 });
 
 /**
- * The recorded servers run as separate processes, so the recorder needs no worker scripts or console page.
- * @type {import("esbuild").Plugin}
+ * The recorded servers run as separate processes, so the recorder needs no worker scripts or
+ * console page.
  */
-const noThreads = {
+const noThreads: Plugin = {
   name: "no-threads",
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /\?(script|page)$/ }, ({ path }) => ({ path, namespace: "thread" }));

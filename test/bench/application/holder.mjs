@@ -1,16 +1,13 @@
+// @ts-check
 /**
  * Holds one lock, first while it is idle, and then while it acquires and releases others. It prints
- * a line before each phase, and a {@link HolderResult} at the end. Arguments: the endpoints; the
+ * a line before each phase, and a `HolderResult` at the end. Arguments: the endpoints; the
  * length of a phase in ms; the locks per second.
+ *
+ * It is JavaScript because its start is timed, which removing types would prolong.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@conclave/client";
-
-export interface HolderResult {
-  readonly isKept: boolean;
-  /** The time of each cycle of a lock. */
-  readonly cyclesMs: readonly number[];
-}
 
 const [endpoints = "", phase, rate] = process.argv.slice(2);
 const phaseMs = Number(phase);
@@ -19,7 +16,8 @@ const { signal } = await client.locks.acquire("held");
 console.log("idle");
 await sleep(phaseMs);
 console.log("busy");
-const cyclesMs: number[] = [];
+/** @type {number[]} */
+const cyclesMs = [];
 const endMs = performance.now() + phaseMs;
 do {
   const startMs = performance.now();
@@ -28,4 +26,4 @@ do {
   cyclesMs.push(cycleMs);
   await sleep(Math.max(0, 1000 / Number(rate) - cycleMs));
 } while (performance.now() < endMs);
-console.log(JSON.stringify({ isKept: !signal.aborted, cyclesMs } satisfies HolderResult));
+console.log(JSON.stringify({ isKept: !signal.aborted, cyclesMs }));
