@@ -3,13 +3,17 @@
  * packages instead of their builds. Threads and the console's page are bundled when imported.
  */
 import { readFileSync } from "node:fs";
-import { registerHooks } from "node:module";
+import { enableCompileCache, registerHooks } from "node:module";
+import { join } from "node:path";
 
 const BUNDLED = /\?(script|page)$/;
 const BUNDLER = new URL("bundled-module.ts", import.meta.url).href;
 const PACKAGES = new URL("../../packages/", import.meta.url).href;
 
 const moduleOf = (source: string) => ({ format: "module", source, shortCircuit: true });
+
+// Removing the types of all sources takes more than a second, and the cache keeps the result.
+enableCompileCache(join(import.meta.dirname, "../../.cache/compile"));
 
 registerHooks({
   resolve: (specifier, context, nextResolve) =>
