@@ -23,11 +23,11 @@ jobs:
     env:
       EXECUTABLE: ${{ matrix.system == 'windows-latest' && 'conclave-node' || 'conclave' }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           path: my clone
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
 

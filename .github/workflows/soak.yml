@@ -18,7 +18,7 @@ jobs:
       image: node:26-bookworm
       options: --privileged --init --shm-size=8g
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # earlier releases are built from the history
           persist-credentials: false
