@@ -269,8 +269,8 @@ const { packageManager } = readJson(join(root, "package.json"));
 
 /** `isPnp`: the project has no node_modules, so programs are started through the manager. */
 const MANAGERS: readonly { name: string; tool: Tool; command: string[]; isPnp?: boolean }[] = [
-  { name: "pnpm 10", tool: npm, command: viaNpx(packageManager, "pnpm") },
-  { name: "pnpm 12", tool: npm, command: viaNpx("pnpm@12.30.1", "pnpm") },
+  { name: "pnpm 10", tool: npm, command: viaNpx("pnpm@10.34.9", "pnpm") },
+  { name: "pnpm 12", tool: npm, command: viaNpx(packageManager, "pnpm") },
   { name: "Yarn 1", tool: npm, command: viaNpx("yarn@1.22.22", "yarn") },
   { name: "Yarn 4", tool: npm, command: viaNpx("@yarnpkg/cli-dist@4.19.0", "yarn"), isPnp: true },
   { name: "Bun", tool: bun, command: [bun.path] },

@@ -4,16 +4,19 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
+overrides:
+  sharp:optional: '-'
+
 importers:
 
   .:
     devDependencies:
       '@medusajs/framework':
         specifier: 2.25.11
-        version: 2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7)
+        version: 2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7)
       '@medusajs/locking':
         specifier: 2.25.11
-        version: 2.25.11(@medusajs/framework@2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7))
+        version: 2.25.11(@medusajs/framework@2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7))
       '@sveltejs/adapter-node':
         specifier: 6.0.7
         version: 6.0.7(@sveltejs/kit@3.7.1(@opentelemetry/api@1.10.0)(@sveltejs/vite-plugin-svelte@7.5.0(svelte@5.66.0)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1)))(svelte@5.66.0)(typescript@7.1.2)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1)))(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))
@@ -34,7 +37,7 @@ importers:
         version: 3.0.11
       axios:
         specifier: 1.23.0
-        version: 1.23.0
+        version: 1.23.0(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)
       execa:
         specifier: 10.2.1
         version: 10.2.1
@@ -43,25 +46,25 @@ importers:
         version: 16.4.0
       jest:
         specifier: 30.5.2
-        version: 30.5.2(@types/node@26.6.13)
+        version: 30.5.2(@types/node@26.6.13)(supports-color@5.5.0)
       jest-environment-jsdom:
         specifier: 30.5.2
-        version: 30.5.2
+        version: 30.5.2(supports-color@5.5.0)
       jsdom:
         specifier: 31.3.0
         version: 31.3.0
       next:
         specifier: 16.5.3
-        version: 16.5.3(@babel/core@7.29.21)(@opentelemetry/api@1.10.0)(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
+        version: 16.5.3(@babel/core@7.29.21(supports-color@5.5.0))(@opentelemetry/api@1.10.0)(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
       nodemon:
         specifier: 3.1.15
         version: 3.1.15
       openai:
         specifier: 7.83.0
-        version: 7.83.0(@aws-sdk/credential-provider-node@3.973.9)(@smithy/signature-v4@5.9.0)(undici@8.14.1)(ws@8.23.4)(zod@4.6.7)
+        version: 7.83.0(@aws-sdk/credential-provider-node@3.973.8)(@smithy/signature-v4@5.9.0)(undici@8.14.1)(ws@8.23.4)(zod@4.6.7)
       pm2:
         specifier: 7.1.5
-        version: 7.1.5
+        version: 7.1.5(supports-color@5.5.0)
       react:
         specifier: 19.3.1
         version: 19.3.1
@@ -70,10 +73,10 @@ importers:
         version: 19.3.1(react@19.3.1)
       socket.io:
         specifier: 4.8.4
-        version: 4.8.4
+        version: 4.8.4(supports-color@5.5.0)
       socket.io-client:
         specifier: 4.8.4
-        version: 4.8.4
+        version: 4.8.4(supports-color@5.5.0)
       svelte:
         specifier: 5.66.0
         version: 5.66.0
@@ -82,10 +85,10 @@ importers:
         version: 4.23.18
       typeorm:
         specifier: 1.1.4
-        version: 1.1.4(pg@8.23.1)(redis@6.4.0(@opentelemetry/api@1.10.0))
+        version: 1.1.4(pg@8.20.0)(redis@6.4.0(@opentelemetry/api@1.10.0))(supports-color@5.5.0)
       typeorm-transactional:
         specifier: 0.6.1
-        version: 0.6.1(reflect-metadata@0.2.2)(typeorm@1.1.4(pg@8.23.1)(redis@6.4.0(@opentelemetry/api@1.10.0)))
+        version: 0.6.1(reflect-metadata@0.2.2)(typeorm@1.1.4(pg@8.20.0)(redis@6.4.0(@opentelemetry/api@1.10.0))(supports-color@5.5.0))
       typescript:
         specifier: 7.1.2
         version: 7.1.2
@@ -115,68 +118,68 @@ packages:
   '@asamuzakjp/css-color@3.2.0':
     resolution: {integrity: sha512-K1A6z8tS3XsmCMM86xoWdn7Fkdn9m6RSVtocUrJYIwZnFVkng/PvkEoWtOWmP+Scc6saYWHWZYbndEEXxl24jw==}
 
-  '@aws-sdk/client-dynamodb@3.1200.0':
-    resolution: {integrity: sha512-5fyYLu1VXcKPyCaDvfKH9IqvPUPe0NIIFzD6NpHazAAGHTDdon7NaLTa6ANkYJWMrWeVX18kccY3F6tK1EwKfg==}
+  '@aws-sdk/client-dynamodb@3.1204.0':
+    resolution: {integrity: sha512-JtDNJ/K9vW3QLYhE7xU0ez0lfm+G3OTxxzxAoIjVa2yleoq4d+MAPtl41EnbTER4UAWUozfV4J6LwlLBA0vb2Q==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/core@3.982.8':
-    resolution: {integrity: sha512-r9TredB/ayKH1NMW50BhENT1xq+YBi3AzqUVlC6cft44UBF/QQJZkN+LiZOlPmDquOXjNNauvc/5g1xOYChomA==}
+  '@aws-sdk/core@3.982.7':
+    resolution: {integrity: sha512-NNyc06K7obJ2HlfgDnmh7shPwE0GY58mAHzEpNF69UvV3skE6ms6cTpYG/7lfCzIUOhqOkuvp/wPbFfm0XxUMg==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-env@3.972.98':
-    resolution: {integrity: sha512-844bcoe3HsJtsebusgb4qrI4q9PqKWHJ9+r60dp3bpU+qz2ZxFD4dCsHoyrswjLiAtwQsuZ6Nh/AATWEd9aROA==}
+  '@aws-sdk/credential-provider-env@3.972.97':
+    resolution: {integrity: sha512-YITSIADDveO2ioQwUIQEHa1k6T+eYHV5yMp5a5p48B84HaikX173rDuspHC1PRYDa/83t7c3RyfJaR++BlTERA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-http@3.973.8':
-    resolution: {integrity: sha512-YDuStTt2Iw84n4Jua6VNaZ/PZb95GDysooOFt3eSXvsDKLe4RST3Js7Y9tMDu5gimDh36/8zrBq56s0bnc9DHQ==}
+  '@aws-sdk/credential-provider-http@3.973.7':
+    resolution: {integrity: sha512-5VecuzmIvWgm2ju0hyNC+FqbH9FWc6Ip93HyHkd1UminXF5AdKJqgsv2rSv3leu7AbfD2qUjuAlFosGxAS1u7Q==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-ini@3.974.9':
-    resolution: {integrity: sha512-vIkDlKgRAR7isxxZlvYszjxxluK8Z6WxllU3ZRZJd8Ed/SlPqw/7sFH/GIBIOQ43RT6ZSZoWB/gxyhQeWsWFlw==}
+  '@aws-sdk/credential-provider-ini@3.974.8':
+    resolution: {integrity: sha512-4jV8YA2id2v33IhpFnzs5GHgrof5+5/IP1FhO2pLdM7bwUtePmKOArTny/Aqx4sz+DaYPky14zM+bdVYO/rSlw==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-login@3.973.8':
-    resolution: {integrity: sha512-Pc341KueHpTNysqCKb2FWmj9J4PeZ/CyalyS8xQroXab1mMj1L/BKRGswj5dTW3BGsvtfrqrcwICo3Jm32LSzg==}
+  '@aws-sdk/credential-provider-login@3.973.7':
+    resolution: {integrity: sha512-yQpLn/5QhDS2LmmbS8QnyvVGIqChoJApJRC4nCxZPKtslqiZfuob1eQGZyNU94zQFJZ4FFQI4Qpkl8I30cKB1w==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-node@3.973.9':
-    resolution: {integrity: sha512-JeQEAXiLMmfWdWScNuzwcho/PdnrQ8sv8cnFfyvCvm0nsAgKf3F8BTCq15hgtahVBbSDQwW3h1xrFYT9U4fJIg==}
+  '@aws-sdk/credential-provider-node@3.973.8':
+    resolution: {integrity: sha512-rrRgmi8R7LSGVUq/XIp5viwdaUvcpYqEccL7moxbQGtIk5uIA3w6Yh8VwwRq7DE79KWMUrYrypk4fPSmw7HeKA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-process@3.972.98':
-    resolution: {integrity: sha512-nvXhTDsQ7N5iKEyt4ASPlEmPNO1NN/Sc+O3x7MsL4sODgSjAdYBBP6Di8l4uCIdroq4NOAnuqYx1Ars48euLOw==}
+  '@aws-sdk/credential-provider-process@3.972.97':
+    resolution: {integrity: sha512-TZNujn6C1SlwxrZqcAxBXhR8hi8Ra0rgidQGn34ymhpvxCBP8lN564K/1ot3+rUxl4NWFkF3ICflgAA3TBIoDQ==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-sso@3.974.8':
-    resolution: {integrity: sha512-EHSa8FcsCdNuLg9eDMZz+4BR3YzyQyw1eJX5uoTvS+gtzn7hkgbUASnZX9NNft0xhE2MuCvwn/80uZRBE7v+nw==}
+  '@aws-sdk/credential-provider-sso@3.974.7':
+    resolution: {integrity: sha512-1OFeAXOuGqbNo7cPgIewkc/lshS1s6ToDptkh32hGOz18IMqHN/WZkgNhpsl62zGDyqT2tGBYWzJjeOwttv/3g==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-web-identity@3.973.8':
-    resolution: {integrity: sha512-CpSVK4B9Zg8OSf25cjRB63IXNQFgcyTPXqXC77UhiZGPIcPdO0uNGy5eyXJuKzaO7MqfDn1xkL0Ta3dCaGvR2w==}
+  '@aws-sdk/credential-provider-web-identity@3.973.7':
+    resolution: {integrity: sha512-PXj4CVvhoCBq/V2CKyB424XQG9Zr4xJ+/SKQpPZbxUHTNoha6BxfZQAuYwH4Vhxp49ZsvQjOvVUpRq7H47s/3A==}
     engines: {node: '>=20.0.0'}
 
   '@aws-sdk/dynamodb-codec@3.973.72':
     resolution: {integrity: sha512-qMwEgV8a7JNDOU15V0hf6Q2UiCxQ0am+HCXmP7xSEJoXFHE3uDTGZwJmUro91+rUtGM9RAosK/IVNi3ihW9vRA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/endpoint-cache@3.972.11':
-    resolution: {integrity: sha512-8q1ICxcDjHId3bBryuu/j+1L9y5/3uQnwzLDt5j2ElcjZSoWmFtymdJy7OjLrluSMe0Z4mq5bcH4fxBXvlEHfw==}
+  '@aws-sdk/endpoint-cache@3.972.12':
+    resolution: {integrity: sha512-bfiKQQLWi1f3TOwkVxrL9gqu/TwtWTqs7IfHlcq6zwwtxyMYdaMzMntKURY3CG2dRG+IBVctEa54NEK9L7WMWQ==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/middleware-endpoint-discovery@3.972.44':
-    resolution: {integrity: sha512-6rw7NnXFi9tbAGwXkzbF/ujYzCgvsm1Gyj280zI7sKgMkrFPO2KcAetIkc98kKDKUeDYKFjChpohuWR88QPPxQ==}
+  '@aws-sdk/middleware-endpoint-discovery@3.972.46':
+    resolution: {integrity: sha512-dhPOcBlzTb5EAjDw1qixlSy/VxjrxsLUq5OBpbLTvji3WJ06O2IqUGzNk8w9VgzhaHGSvqYbmQ1/ltJWkAvJbg==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/nested-clients@3.998.16':
-    resolution: {integrity: sha512-SibWL+yA3WOJJykng13fkJayhaWDixJJvjb4hcUxGrPBYhUztUnqWpDC5Cy5KAO3h6hqcgnWlaJ6P5w4fdbRsg==}
+  '@aws-sdk/nested-clients@3.998.15':
+    resolution: {integrity: sha512-/KSHX2RQ//Ic2EbeF2xA4+BtAb25yqKhuVOXMM719bWMYwjTw2raRXdXfJeRuIP510BWYug/p53RKazZvRYm8g==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/signature-v4-multi-region@3.996.59':
-    resolution: {integrity: sha512-rarZOLjcbnrt8TzL5mD9NTBsC7Ue612MVbARFD/Gm/LiUZTBRhQcznwRlI2tAa6v3C2SfzSYhj0tnSj5eS9CmQ==}
+  '@aws-sdk/signature-v4-multi-region@3.996.58':
+    resolution: {integrity: sha512-ZoiBnq9uX1oWbRznBEVeVjPUO1KODTN7c0Gy7HN6LFxXnMIrOgB9rP63PIK+TeOrVs/denufQ6MeYFGz0VHrcg==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/token-providers@3.1205.0':
-    resolution: {integrity: sha512-LtDxNZSqrRKYzD5DxMdW+egJIiNMtKm86HPEWQeb2c/V3/edM/uggmkl+6+MzCbKAWx1fMW4wOpTCRr0ZdimjQ==}
+  '@aws-sdk/token-providers@3.1204.0':
+    resolution: {integrity: sha512-Jjgs2/JeQvu0NFiLVMunLGKyV7SSI8rgJ3Wz+4DAEJ9HENSdAkfhQ8/rKcI2zsG/fpi5fQF1xynJrPqKUrcQRQ==}
     engines: {node: '>=20.0.0'}
 
   '@aws-sdk/types@3.975.5':
@@ -593,8 +596,8 @@ packages:
       '@noble/hashes':
         optional: true
 
-  '@fastify/busboy@3.2.9':
-    resolution: {integrity: sha512-1/DTyACzck6/2vkrAFBOjv29rS8oqenTHFH5a2m4uVEZ4+h5lJs7ggdHmdOjYPjG37dGw15Ml61RwJKuDwAVBw==}
+  '@fastify/busboy@3.2.8':
+    resolution: {integrity: sha512-KQM49MC6/aLsvXsxRZ7HB+5pohr5C1BmDbUzTgO6i28Jpeix0M4g2VwdGkj9ZvK+d2M7bKKB8wgp6k9mlGCb6g==}
 
   '@graphql-codegen/core@7.0.0':
     resolution: {integrity: sha512-Mi+hKy8BLk0qTUDp9FiwADOfP0JJp6kusLCxo5S2Mj0yU5uqP+GvQTaJP/2Wkn0a7aMT2Ehh5KDzlfhwQORZEw==}
@@ -1645,6 +1648,14 @@ packages:
       '@types/node':
         optional: true
 
+  '@rushstack/node-core-library@5.13.0':
+    resolution: {integrity: sha512-IGVhy+JgUacAdCGXKUrRhwHMTzqhWwZUI+qEPcdzsb80heOw0QPbhhoVsoiMF7Klp8eYsp7hzpScMXmOa3Uhfg==}
+    peerDependencies:
+      '@types/node': '*'
+    peerDependenciesMeta:
+      '@types/node':
+        optional: true
+
   '@rushstack/terminal@0.10.0':
     resolution: {integrity: sha512-UbELbXnUdc7EKwfH2sb8ChqNgapUOdqcCIdQP4NGxBpTZV2sQyeekuK3zmfQSa/MN+/7b4kBogl2wq0vpkpYGw==}
     peerDependencies:
@@ -1653,8 +1664,19 @@ packages:
       '@types/node':
         optional: true
 
+  '@rushstack/terminal@0.15.2':
+    resolution: {integrity: sha512-7Hmc0ysK5077R/IkLS9hYu0QuNafm+TbZbtYVzCMbeOdMjaRboLKrhryjwZSRJGJzu+TV1ON7qZHeqf58XfLpA==}
+    peerDependencies:
+      '@types/node': '*'
+    peerDependenciesMeta:
+      '@types/node':
+        optional: true
+
   '@rushstack/ts-command-line@4.19.1':
     resolution: {integrity: sha512-J7H768dgcpG60d7skZ5uSSwyCZs/S2HrWP1Ds8d1qYAyaaeJmpmmLr9BVw97RjFzmQPOYnoXcKA4GkqDCkduQg==}
+
+  '@rushstack/ts-command-line@4.23.7':
+    resolution: {integrity: sha512-Gr9cB7DGe6uz5vq2wdr89WbVDKz0UeuFEn5H2CfWDe7JvjFFaiV15gi6mqDBTbHhHCWS7w8mF1h3BnIfUndqdA==}
 
   '@sec-ant/readable-stream@0.4.1':
     resolution: {integrity: sha512-831qok9r2t8AlxLko40y2ebgSDhenenCatLVeW/uBtnHPyhHOvG0C7TvfgecV+wHzIm5KUICgzmVpWS+IMEAeg==}
@@ -2153,6 +2175,25 @@ packages:
     resolution: {integrity: sha512-MnA+YT8fwfJPgBx3m60MNqakm30XOkyIoH1y6huTQvC0PwZG7ki8NacLBcrPbNoo8vEZy7Jpuk7+jMO+CUovTQ==}
     engines: {node: '>= 14'}
 
+  ajv-draft-04@1.0.0:
+    resolution: {integrity: sha512-mv00Te6nmYbRp5DCwclxtt7yV/joXJPGS7nM+97GdxvuttCOfgI3K4U25zboyeX0O+myI8ERluxQe5wljMmVIw==}
+    peerDependencies:
+      ajv: ^8.5.0
+    peerDependenciesMeta:
+      ajv:
+        optional: true
+
+  ajv-formats@3.0.1:
+    resolution: {integrity: sha512-8iUql50EUR+uUcdRQ3HDqa6EVyo3docL8g5WJ3FNcWmu62IbkGUue/pEyLBW8VGKKucTPgqeks4fIU1DA4yowQ==}
+    peerDependencies:
+      ajv: ^8.0.0
+    peerDependenciesMeta:
+      ajv:
+        optional: true
+
+  ajv@8.13.0:
+    resolution: {integrity: sha512-PRA911Blj99jR5RMeTunVbNXMF6Lp4vZXnk5GQjcnUWUTsrXtekg/pnmFFI2u/I36Y/2bITGS30GZCXei6uNkA==}
+
   amp-message@0.1.2:
     resolution: {integrity: sha512-JqutcFwoU1+jhv7ArgW38bqrE+LQdcRv4NxNw0mp0JHQyB6tXesWRjtYKlDgHRY2o3JE5UTaBGUK8kSWUdxWUg==}
 
@@ -2187,8 +2228,8 @@ packages:
     resolution: {integrity: sha512-BRrU0Bo1X9dFGw6KgGz6hWrqQuOlVEDOzkb0QSLZY9sXHqA7pNj7yHPVJRz7y/rj4EOJ3d/D5uxH+ee9leYgsg==}
     engines: {node: '>=10'}
 
-  ansis@4.6.2:
-    resolution: {integrity: sha512-6trINiWJ9ihLLBlRggiE7HRXYA9zHwjHuDiyeP7c6B1epqi5qRISfQ6E8DzVwM/TMl+MiqHIcKllX/SXwmBR4Q==}
+  ansis@4.6.3:
+    resolution: {integrity: sha512-RfViXNIWgP+xe2NE9BrzZoFkuqOGFO2XhCFLfGyJVWLX9i92Vd9frzDpnvgjCSHyTHXLTbjufX71zbokMnA7wg==}
     engines: {node: '>=14'}
 
   anymatch@3.1.3:
@@ -2306,8 +2347,8 @@ packages:
     resolution: {integrity: sha512-Ifk1KcLrxaGt1occQagQNFNNOqRt1LFuehEnHHzB8Z6cRgIxRU1TBaiIsUiCdA+gy5PL7Y1IX31DNKkRmxtXjQ==}
     engines: {node: '>=18'}
 
-  bowser@2.15.2:
-    resolution: {integrity: sha512-vKdL0YksbCeRwNVa0oOUXXzy56EaNbmcbkzULYkKWsexbj+abT9Txf2qtOr3iN7M31xpuL1SXX+nN+54cKDqKg==}
+  bowser@2.15.1:
+    resolution: {integrity: sha512-ma47ABeUiTsmG4McKDtGCgQSiTCatM97Mlbn13K42N1kPSFE14oN3WFMjtyL4KubhGvQTqYheKl4Qx2bJtMXLQ==}
 
   boxen@9.0.0:
     resolution: {integrity: sha512-PdzDS/iXrRlY3eWTL8hKcqEioYZ9RCcn0IGf8BjrLvc+YWa/hNjOrE/5Sl2Ai6mOFePuDgC2y4zF0I6GUwfVUQ==}
@@ -2367,8 +2408,8 @@ packages:
     resolution: {integrity: sha512-Gmy6FhYlCY7uOElZUSbxo2UCDH8owEk996gkbrpsgGtrJLM3J7jGxl9Ic7Qwwj4ivOE5AWZWRMecDdF7hqGjFA==}
     engines: {node: '>=10'}
 
-  caniuse-lite@1.0.30001837:
-    resolution: {integrity: sha512-9oK/iLFQayzhPPz0zYQYgC6MaRmZUpjiAw651IrDo3hPfgZrbYu0WUFiqZdt+9Egfy975/t8WvFpjxVK+k2i9w==}
+  caniuse-lite@1.0.30001838:
+    resolution: {integrity: sha512-kIMt27LTIY2apY4ofmY2+T+MY9QAuXQybQvBfAlmb0NcPi415rwY7VhDSJGF/9LTc+unXm3x7vpdDuCSCJPWtw==}
 
   chai@6.3.0:
     resolution: {integrity: sha512-XWAtwJ6OHO+tj0EKCs0Y2UamnyOxseZWltU4x2U2wh8g4AigdjwvtUjvLP2tqkA/avxHEtzxNaqGq/YGNwckKg==}
@@ -2599,8 +2640,8 @@ packages:
   dayjs@1.11.15:
     resolution: {integrity: sha512-MC+DfnSWiM9APs7fpiurHGCoeIx0Gdl6QZBy+5lu8MbYKN5FZEXqOgrundfibdfhGZ15o9hzmZ2xJjZnbvgKXQ==}
 
-  dayjs@1.11.23:
-    resolution: {integrity: sha512-QDTCU0M0MxR3hQfnlDJfwekQiaanm1ubOD231u73WBckQ/fsamwRLiE2GBz6D3a/xF1NgfiDLJjXBa1hYOYTtQ==}
+  dayjs@1.12.1:
+    resolution: {integrity: sha512-2N5kF/TOoFjc21WBpdZzT0T9qenPt9Ol9lHGGyRqTxvD9+P+m5XpulqOumJfcZx2UyjtMPHdjb7FmglPiCQl1w==}
 
   debug@2.6.9:
     resolution: {integrity: sha512-bC7ElrdJaJnPbAP+1EotYvqZsb3ecl5wi6Bfi6BJTUcNowp6cvspg0jXznRTKDjm/E7AdgFBVeAPVMNcKGsHMA==}
@@ -2869,6 +2910,9 @@ packages:
   extrareqp2@1.0.0:
     resolution: {integrity: sha512-Gum0g1QYb6wpPJCVypWP3bbIuaibcFiJcpuPM10YSXp/tzqi84x9PJageob+eN4xVRIOto4wjSGNLyMD54D2xA==}
 
+  fast-deep-equal@3.1.5:
+    resolution: {integrity: sha512-FtbypQDYF6ec2oKHa0VSv9i/6OLyorn5YhL0q72e4VVu8Inec6UaCbRBhvEVluXXr6JO3Y/612ajh9VnS1N2wQ==}
+
   fast-glob@3.3.3:
     resolution: {integrity: sha512-7MptL8U0cqcFdzIzwOTHoilX9x5BrNqye7Z/LuC7kCMRio1EMSyqRK3BEAUD7sXRq4iT4AzTVuZdhgQ2TCvYLg==}
     engines: {node: '>=8.6.0'}
@@ -3045,8 +3089,8 @@ packages:
     resolution: {integrity: sha512-jhIXaOzy1sb8IyocaruWSn1TjmnBVs8Ayhcy83rmxNJ8q2uWKCAj3CnJY+KpGSXCueAPc0i05kVvVKtP1t9S3g==}
     engines: {node: '>=10'}
 
-  gopd@1.2.0:
-    resolution: {integrity: sha512-ZUKRh6/kUFoAiTAtTYPZJ3hw9wNxx+BIBOijnlG9PnrJsCcSjs1wyyD6vJpaYtgnzDrKYRSqf3OO6Rfa93xsRg==}
+  gopd@1.2.1:
+    resolution: {integrity: sha512-jsh/AW5GGZpbuckE03EaYCSjaj+2K+/LIZcTBChzDRfp46k5uq67QxJXTcoEdh7jeSwmkFU8+yJ+MKVi7GoC2w==}
     engines: {node: '>= 0.4'}
 
   got@16.4.0:
@@ -3494,6 +3538,9 @@ packages:
   json-parse-even-better-errors@2.3.1:
     resolution: {integrity: sha512-xyFwyhro/JEof6Ghe2iz2NcXoj2sloNsWr/XsERDK/oiPCfaNhl5ONfp+jQdAZRQQ0IJWNzH9zIZF7li91kh2w==}
 
+  json-schema-traverse@1.1.0:
+    resolution: {integrity: sha512-//F+WGC8uFp9ueYWUKQhHohF6O7Gud7No1BI/o8OsZ/i/m3AshiQbfgyz3tsTrdpATdM9o8/ngzoK2OmGRGeWw==}
+
   json-stringify-safe@5.0.1:
     resolution: {integrity: sha512-ZClg6AaYvamvYEE82d3Iyd3vSSIjQ+odgjaTzRuO3s7toCdFKczob2i0zCh7JE8kWn17yvAWhUVxvqGwUalsRA==}
 
@@ -3797,8 +3844,8 @@ packages:
     resolution: {integrity: sha512-vpLQEs+VLCr1nU0BXS07maYoFwlDAH0gngQuuttxIwutDFEMHq2blX+8vpgxDdK3J1PwjCJiep77OitTZ4Ll1A==}
     engines: {node: 18 || 20 || >=22}
 
-  minimatch@11.0.37:
-    resolution: {integrity: sha512-nwRtLHRcR0ScdsMWl1jXEBzZ1jW0gHW8zbL4xVmlGSH0UljpUsv87UvTaEZKhv7MMdhF7+dT218BajkvmFDkZg==}
+  minimatch@11.0.38:
+    resolution: {integrity: sha512-jyI5c8ycw5mUR19d4L7cK2PRwBr1X3tlikXXFav+xTaK2nMeTuO0SdT6u3vYdjyynESQZt59l0dRqMfDMUZtBw==}
     engines: {node: 20 || >=22}
 
   minimatch@9.0.9:
@@ -4303,6 +4350,10 @@ packages:
 
   require-directory@2.1.1:
     resolution: {integrity: sha512-fGxEI7+wsG9xrvdjsrlmL22OMTTiHRwAMroiEeMgq8gzoLC/PQr7RsRDSTLUg/bZAZtF+TVIkHc6/4RIKrui+Q==}
+    engines: {node: '>=0.10.0'}
+
+  require-from-string@2.0.2:
+    resolution: {integrity: sha512-Xf0nWe6RseziFMu+Ap9biiUbmplq6S9/p+7w7YXP/JBHhrUDDUhwa+vANyubuqfZWTveU//DYVGsDG7RKL/vEw==}
     engines: {node: '>=0.10.0'}
 
   require-in-the-middle@8.0.1:
@@ -4881,6 +4932,9 @@ packages:
     peerDependencies:
       browserslist: '>= 4.21.0'
 
+  uri-js@4.4.1:
+    resolution: {integrity: sha512-7rKUyy33Q1yc98pQ1DAmLtwX109F7TIfWlW1Ydo8Wl1ii1SeHieeh0HHfPeL2fMXK6z0s8ecKs9frCuLJvndBg==}
+
   urlpattern-polyfill@10.1.0:
     resolution: {integrity: sha512-IGjKp/o0NL3Bso1PymYURCJxMPNAf/ILOpendP9f5B6e1rTJgdgiOvgfoT8VxCAdY+Wisb9uhGaJJf3yZ2V9nw==}
 
@@ -5180,9 +5234,6 @@ packages:
   zod@4.6.7:
     resolution: {integrity: sha512-g8W2D2kU6a8untc053fX1uVBKzM7yqAxW/3zwk83+6RyF2+SKOuV+c0wBDhUwzV1PaGapmZH+rmcUzPf+3CGwg==}
 
-ignoredOptionalDependencies:
-  - sharp
-
 snapshots:
 
   '@ardatan/relay-compiler@13.0.6(graphql@17.2.0)':
@@ -5200,12 +5251,12 @@ snapshots:
       '@csstools/css-tokenizer': 3.0.4
       lru-cache: 10.4.3
 
-  '@aws-sdk/client-dynamodb@3.1200.0':
+  '@aws-sdk/client-dynamodb@3.1204.0':
     dependencies:
-      '@aws-sdk/core': 3.982.8
-      '@aws-sdk/credential-provider-node': 3.973.9
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-node': 3.973.8
       '@aws-sdk/dynamodb-codec': 3.973.72
-      '@aws-sdk/middleware-endpoint-discovery': 3.972.44
+      '@aws-sdk/middleware-endpoint-discovery': 3.972.46
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/fetch-http-handler': 5.9.0
@@ -5213,7 +5264,7 @@ snapshots:
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/core@3.982.8':
+  '@aws-sdk/core@3.982.7':
     dependencies:
       '@aws-sdk/types': 3.975.5
       '@aws-sdk/xml-builder': 3.972.49
@@ -5221,20 +5272,20 @@ snapshots:
       '@smithy/core': 3.45.0
       '@smithy/signature-v4': 5.9.0
       '@smithy/types': 4.23.0
-      bowser: 2.15.2
+      bowser: 2.15.1
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-env@3.972.98':
+  '@aws-sdk/credential-provider-env@3.972.97':
     dependencies:
-      '@aws-sdk/core': 3.982.8
+      '@aws-sdk/core': 3.982.7
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-http@3.973.8':
+  '@aws-sdk/credential-provider-http@3.973.7':
     dependencies:
-      '@aws-sdk/core': 3.982.8
+      '@aws-sdk/core': 3.982.7
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/fetch-http-handler': 5.9.0
@@ -5242,68 +5293,68 @@ snapshots:
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-ini@3.974.9':
+  '@aws-sdk/credential-provider-ini@3.974.8':
     dependencies:
-      '@aws-sdk/core': 3.982.8
-      '@aws-sdk/credential-provider-env': 3.972.98
-      '@aws-sdk/credential-provider-http': 3.973.8
-      '@aws-sdk/credential-provider-login': 3.973.8
-      '@aws-sdk/credential-provider-process': 3.972.98
-      '@aws-sdk/credential-provider-sso': 3.974.8
-      '@aws-sdk/credential-provider-web-identity': 3.973.8
-      '@aws-sdk/nested-clients': 3.998.16
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-env': 3.972.97
+      '@aws-sdk/credential-provider-http': 3.973.7
+      '@aws-sdk/credential-provider-login': 3.973.7
+      '@aws-sdk/credential-provider-process': 3.972.97
+      '@aws-sdk/credential-provider-sso': 3.974.7
+      '@aws-sdk/credential-provider-web-identity': 3.973.7
+      '@aws-sdk/nested-clients': 3.998.15
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/credential-provider-imds': 4.7.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-login@3.973.8':
+  '@aws-sdk/credential-provider-login@3.973.7':
     dependencies:
-      '@aws-sdk/core': 3.982.8
-      '@aws-sdk/nested-clients': 3.998.16
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-node@3.973.9':
+  '@aws-sdk/credential-provider-node@3.973.8':
     dependencies:
-      '@aws-sdk/core': 3.982.8
-      '@aws-sdk/credential-provider-env': 3.972.98
-      '@aws-sdk/credential-provider-http': 3.973.8
-      '@aws-sdk/credential-provider-ini': 3.974.9
-      '@aws-sdk/credential-provider-process': 3.972.98
-      '@aws-sdk/credential-provider-sso': 3.974.8
-      '@aws-sdk/credential-provider-web-identity': 3.973.8
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-env': 3.972.97
+      '@aws-sdk/credential-provider-http': 3.973.7
+      '@aws-sdk/credential-provider-ini': 3.974.8
+      '@aws-sdk/credential-provider-process': 3.972.97
+      '@aws-sdk/credential-provider-sso': 3.974.7
+      '@aws-sdk/credential-provider-web-identity': 3.973.7
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/credential-provider-imds': 4.7.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-process@3.972.98':
+  '@aws-sdk/credential-provider-process@3.972.97':
     dependencies:
-      '@aws-sdk/core': 3.982.8
+      '@aws-sdk/core': 3.982.7
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-sso@3.974.8':
+  '@aws-sdk/credential-provider-sso@3.974.7':
     dependencies:
-      '@aws-sdk/core': 3.982.8
-      '@aws-sdk/nested-clients': 3.998.16
-      '@aws-sdk/token-providers': 3.1205.0
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/token-providers': 3.1204.0
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-web-identity@3.973.8':
+  '@aws-sdk/credential-provider-web-identity@3.973.7':
     dependencies:
-      '@aws-sdk/core': 3.982.8
-      '@aws-sdk/nested-clients': 3.998.16
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
@@ -5311,28 +5362,28 @@ snapshots:
 
   '@aws-sdk/dynamodb-codec@3.973.72':
     dependencies:
-      '@aws-sdk/core': 3.982.8
+      '@aws-sdk/core': 3.982.7
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/endpoint-cache@3.972.11':
+  '@aws-sdk/endpoint-cache@3.972.12':
     dependencies:
       mnemonist: 0.38.3
       tslib: 2.9.1
 
-  '@aws-sdk/middleware-endpoint-discovery@3.972.44':
+  '@aws-sdk/middleware-endpoint-discovery@3.972.46':
     dependencies:
-      '@aws-sdk/endpoint-cache': 3.972.11
+      '@aws-sdk/endpoint-cache': 3.972.12
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/nested-clients@3.998.16':
+  '@aws-sdk/nested-clients@3.998.15':
     dependencies:
-      '@aws-sdk/core': 3.982.8
-      '@aws-sdk/signature-v4-multi-region': 3.996.59
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/signature-v4-multi-region': 3.996.58
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/fetch-http-handler': 5.9.0
@@ -5340,18 +5391,18 @@ snapshots:
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/signature-v4-multi-region@3.996.59':
+  '@aws-sdk/signature-v4-multi-region@3.996.58':
     dependencies:
-      '@aws-sdk/core': 3.982.8
+      '@aws-sdk/core': 3.982.7
       '@aws-sdk/types': 3.975.5
       '@smithy/signature-v4': 5.9.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/token-providers@3.1205.0':
+  '@aws-sdk/token-providers@3.1204.0':
     dependencies:
-      '@aws-sdk/core': 3.982.8
-      '@aws-sdk/nested-clients': 3.998.16
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
       '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
@@ -5377,16 +5428,16 @@ snapshots:
 
   '@babel/compat-data@7.29.17': {}
 
-  '@babel/core@7.29.21':
+  '@babel/core@7.29.21(supports-color@5.5.0)':
     dependencies:
       '@babel/code-frame': 7.29.20
       '@babel/generator': 7.29.21
       '@babel/helper-compilation-targets': 7.29.17
-      '@babel/helper-module-transforms': 7.29.22(@babel/core@7.29.21)
+      '@babel/helper-module-transforms': 7.29.22(@babel/core@7.29.21(supports-color@5.5.0))(supports-color@5.5.0)
       '@babel/helpers': 7.29.22
       '@babel/parser': 7.29.21
       '@babel/template': 7.29.17
-      '@babel/traverse': 7.29.20
+      '@babel/traverse': 7.29.20(supports-color@5.5.0)
       '@babel/types': 7.29.22
       '@jridgewell/remapping': 2.3.5
       convert-source-map: 2.0.0
@@ -5415,19 +5466,19 @@ snapshots:
 
   '@babel/helper-globals@7.29.17': {}
 
-  '@babel/helper-module-imports@7.29.17':
+  '@babel/helper-module-imports@7.29.17(supports-color@5.5.0)':
     dependencies:
-      '@babel/traverse': 7.29.20
+      '@babel/traverse': 7.29.20(supports-color@5.5.0)
       '@babel/types': 7.29.22
     transitivePeerDependencies:
       - supports-color
 
-  '@babel/helper-module-transforms@7.29.22(@babel/core@7.29.21)':
+  '@babel/helper-module-transforms@7.29.22(@babel/core@7.29.21(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
-      '@babel/core': 7.29.21
-      '@babel/helper-module-imports': 7.29.17
+      '@babel/core': 7.29.21(supports-color@5.5.0)
+      '@babel/helper-module-imports': 7.29.17(supports-color@5.5.0)
       '@babel/helper-validator-identifier': 7.29.20
-      '@babel/traverse': 7.29.20
+      '@babel/traverse': 7.29.20(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
@@ -5448,89 +5499,89 @@ snapshots:
     dependencies:
       '@babel/types': 7.29.22
 
-  '@babel/plugin-syntax-async-generators@7.8.4(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-async-generators@7.8.4(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-bigint@7.8.3(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-bigint@7.8.3(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-class-properties@7.12.13(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-class-properties@7.12.13(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-class-static-block@7.14.5(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-class-static-block@7.14.5(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-import-attributes@7.29.17(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-import-attributes@7.29.17(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-import-meta@7.10.4(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-import-meta@7.10.4(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-json-strings@7.8.3(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-json-strings@7.8.3(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-jsx@7.29.17(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-jsx@7.29.17(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-logical-assignment-operators@7.10.4(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-logical-assignment-operators@7.10.4(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-nullish-coalescing-operator@7.8.3(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-nullish-coalescing-operator@7.8.3(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-numeric-separator@7.10.4(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-numeric-separator@7.10.4(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-object-rest-spread@7.8.3(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-object-rest-spread@7.8.3(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-optional-catch-binding@7.8.3(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-optional-catch-binding@7.8.3(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-optional-chaining@7.8.3(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-optional-chaining@7.8.3(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-private-property-in-object@7.14.5(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-private-property-in-object@7.14.5(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-top-level-await@7.14.5(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-top-level-await@7.14.5(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
-  '@babel/plugin-syntax-typescript@7.29.17(@babel/core@7.29.21)':
+  '@babel/plugin-syntax-typescript@7.29.17(@babel/core@7.29.21(supports-color@5.5.0))':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/helper-plugin-utils': 7.29.17
 
   '@babel/runtime@8.1.10': {}
@@ -5541,7 +5592,7 @@ snapshots:
       '@babel/parser': 7.29.21
       '@babel/types': 7.29.22
 
-  '@babel/traverse@7.29.20':
+  '@babel/traverse@7.29.20(supports-color@5.5.0)':
     dependencies:
       '@babel/code-frame': 7.29.20
       '@babel/generator': 7.29.21
@@ -5685,7 +5736,7 @@ snapshots:
 
   '@exodus/bytes@1.16.0': {}
 
-  '@fastify/busboy@3.2.9': {}
+  '@fastify/busboy@3.2.8': {}
 
   '@graphql-codegen/core@7.0.0(graphql@17.2.0)':
     dependencies:
@@ -5709,7 +5760,7 @@ snapshots:
     dependencies:
       '@graphql-codegen/plugin-helpers': 8.0.0(graphql@17.2.0)
       graphql: 17.2.0
-      tslib: 2.9.1
+      tslib: 2.8.1
 
   '@graphql-codegen/typescript@7.0.3(graphql@17.2.0)':
     dependencies:
@@ -5732,7 +5783,7 @@ snapshots:
       graphql: 17.2.0
       graphql-tag: 2.13.0(graphql@17.2.0)
       parse-filepath: 1.0.2
-      tslib: 2.9.1
+      tslib: 2.8.1
 
   '@graphql-tools/apollo-engine-loader@9.0.11(graphql@17.2.0)':
     dependencies:
@@ -5751,14 +5802,14 @@ snapshots:
   '@graphql-tools/optimize@3.0.0(graphql@17.2.0)':
     dependencies:
       graphql: 17.2.0
-      tslib: 2.9.1
+      tslib: 2.8.1
 
   '@graphql-tools/relay-operation-optimizer@8.0.12(graphql@17.2.0)':
     dependencies:
       '@ardatan/relay-compiler': 13.0.6(graphql@17.2.0)
       '@graphql-tools/utils': 13.2.5(graphql@17.2.0)
       graphql: 17.2.0
-      tslib: 2.9.1
+      tslib: 2.8.1
 
   '@graphql-tools/schema@11.0.13(graphql@17.2.0)':
     dependencies:
@@ -5946,13 +5997,13 @@ snapshots:
       jest-util: 30.5.1
       slash: 3.0.0
 
-  '@jest/core@30.5.2':
+  '@jest/core@30.5.2(supports-color@5.5.0)':
     dependencies:
       '@jest/console': 30.5.2
       '@jest/pattern': 30.5.0
-      '@jest/reporters': 30.5.2
+      '@jest/reporters': 30.5.2(supports-color@5.5.0)
       '@jest/test-result': 30.5.2
-      '@jest/transform': 30.5.2
+      '@jest/transform': 30.5.2(supports-color@5.5.0)
       '@jest/types': 30.5.1
       '@types/node': 26.6.13
       ansi-escapes: 4.3.2
@@ -5962,15 +6013,15 @@ snapshots:
       fast-json-stable-stringify: 2.1.0
       graceful-fs: 4.2.12
       jest-changed-files: 30.5.1
-      jest-config: 30.5.2(@types/node@26.6.13)
+      jest-config: 30.5.2(@types/node@26.6.13)(supports-color@5.5.0)
       jest-haste-map: 30.5.1
       jest-message-util: 30.5.1
       jest-regex-util: 30.5.0
       jest-resolve: 30.5.1
-      jest-resolve-dependencies: 30.5.2
-      jest-runner: 30.5.2
-      jest-runtime: 30.5.2
-      jest-snapshot: 30.5.2
+      jest-resolve-dependencies: 30.5.2(supports-color@5.5.0)
+      jest-runner: 30.5.2(supports-color@5.5.0)
+      jest-runtime: 30.5.2(supports-color@5.5.0)
+      jest-snapshot: 30.5.2(supports-color@5.5.0)
       jest-util: 30.5.1
       jest-validate: 30.5.1
       jest-watcher: 30.5.2
@@ -5984,7 +6035,7 @@ snapshots:
 
   '@jest/diff-sequences@30.5.0': {}
 
-  '@jest/environment-jsdom-abstract@30.5.2(@types/jsdom@21.1.7)(jsdom@26.1.0)':
+  '@jest/environment-jsdom-abstract@30.5.2(@types/jsdom@21.1.7)(jsdom@26.1.0(supports-color@5.5.0))':
     dependencies:
       '@jest/environment': 30.5.2
       '@jest/fake-timers': 30.5.2
@@ -5993,7 +6044,7 @@ snapshots:
       '@types/node': 26.6.13
       jest-mock: 30.5.2
       jest-util: 30.5.1
-      jsdom: 26.1.0
+      jsdom: 26.1.0(supports-color@5.5.0)
 
   '@jest/environment@30.5.2':
     dependencies:
@@ -6006,10 +6057,10 @@ snapshots:
     dependencies:
       '@jest/get-type': 30.5.0
 
-  '@jest/expect@30.5.2':
+  '@jest/expect@30.5.2(supports-color@5.5.0)':
     dependencies:
       expect: 30.5.2
-      jest-snapshot: 30.5.2
+      jest-snapshot: 30.5.2(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
@@ -6024,10 +6075,10 @@ snapshots:
 
   '@jest/get-type@30.5.0': {}
 
-  '@jest/globals@30.5.2':
+  '@jest/globals@30.5.2(supports-color@5.5.0)':
     dependencies:
       '@jest/environment': 30.5.2
-      '@jest/expect': 30.5.2
+      '@jest/expect': 30.5.2(supports-color@5.5.0)
       '@jest/types': 30.5.1
       jest-mock: 30.5.2
     transitivePeerDependencies:
@@ -6038,12 +6089,12 @@ snapshots:
       '@types/node': 26.6.13
       jest-regex-util: 30.5.0
 
-  '@jest/reporters@30.5.2':
+  '@jest/reporters@30.5.2(supports-color@5.5.0)':
     dependencies:
       '@bcoe/v8-coverage': 0.2.3
       '@jest/console': 30.5.2
       '@jest/test-result': 30.5.2
-      '@jest/transform': 30.5.2
+      '@jest/transform': 30.5.2(supports-color@5.5.0)
       '@jest/types': 30.5.1
       '@jridgewell/trace-mapping': 0.3.31
       '@types/node': 26.6.13
@@ -6053,9 +6104,9 @@ snapshots:
       glob: 13.0.7
       graceful-fs: 4.2.12
       istanbul-lib-coverage: 3.2.2
-      istanbul-lib-instrument: 6.0.3
+      istanbul-lib-instrument: 6.0.3(supports-color@5.5.0)
       istanbul-lib-report: 3.0.1
-      istanbul-lib-source-maps: 5.0.6
+      istanbul-lib-source-maps: 5.0.6(supports-color@5.5.0)
       istanbul-reports: 3.2.0
       jest-message-util: 30.5.1
       jest-util: 30.5.1
@@ -6098,12 +6149,12 @@ snapshots:
       jest-haste-map: 30.5.1
       slash: 3.0.0
 
-  '@jest/transform@30.5.2':
+  '@jest/transform@30.5.2(supports-color@5.5.0)':
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@jest/types': 30.5.1
       '@jridgewell/trace-mapping': 0.3.31
-      babel-plugin-istanbul: 8.0.2
+      babel-plugin-istanbul: 8.0.2(supports-color@5.5.0)
       chalk: 4.1.2
       convert-source-map: 2.0.0
       fast-json-stable-stringify: 2.1.0
@@ -6150,16 +6201,16 @@ snapshots:
 
   '@keyv/serialize@1.1.1': {}
 
-  '@medusajs/cli@2.25.11(@types/node@26.6.13)':
+  '@medusajs/cli@2.25.11(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
-      '@medusajs/deps': 2.25.11(@types/node@26.6.13)
-      '@medusajs/telemetry': 2.25.11
-      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0)
+      '@medusajs/deps': 2.25.11(@types/node@26.6.13)(supports-color@5.5.0)
+      '@medusajs/telemetry': 2.25.11(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
       '@types/express': 5.0.6
       configstore: 8.0.0
       dotenv: 18.0.10
       execa: 10.2.1
-      express: 5.3.0
+      express: 5.3.0(supports-color@5.5.0)
       fs-exists-cached: 1.0.0
       fs-extra: 11.4.1
       glob: 15.0.14
@@ -6187,18 +6238,18 @@ snapshots:
       - supports-color
       - tedious
 
-  '@medusajs/deps@2.25.11(@types/node@26.6.13)':
+  '@medusajs/deps@2.25.11(@types/node@26.6.13)(supports-color@5.5.0)':
     dependencies:
-      '@mikro-orm/cli': 6.6.17(pg@8.23.1)
+      '@mikro-orm/cli': 6.6.17(pg@8.23.1)(supports-color@5.5.0)
       '@mikro-orm/core': 6.6.17
-      '@mikro-orm/knex': 6.6.17(@mikro-orm/core@6.6.17)(pg@8.23.1)
-      '@mikro-orm/migrations': 6.6.17(@mikro-orm/core@6.6.17)(@types/node@26.6.13)(pg@8.23.1)
-      '@mikro-orm/postgresql': 6.6.17(@mikro-orm/core@6.6.17)
+      '@mikro-orm/knex': 6.6.17(@mikro-orm/core@6.6.17)(pg@8.23.1)(supports-color@5.5.0)
+      '@mikro-orm/migrations': 6.6.17(@mikro-orm/core@6.6.17)(@types/node@26.6.13)(pg@8.23.1)(supports-color@5.5.0)
+      '@mikro-orm/postgresql': 6.6.17(@mikro-orm/core@6.6.17)(supports-color@5.5.0)
       '@opentelemetry/api': 1.10.0
       '@opentelemetry/exporter-trace-otlp-proto': 0.301.2(@opentelemetry/api@1.10.0)
-      '@opentelemetry/instrumentation-pg': 0.78.0(@opentelemetry/api@1.10.0)
+      '@opentelemetry/instrumentation-pg': 0.78.0(@opentelemetry/api@1.10.0)(supports-color@5.5.0)
       '@opentelemetry/resources': 3.2.0(@opentelemetry/api@1.10.0)
-      '@opentelemetry/sdk-node': 0.301.2(@opentelemetry/api@1.10.0)
+      '@opentelemetry/sdk-node': 0.301.2(@opentelemetry/api@1.10.0)(supports-color@5.5.0)
       '@opentelemetry/sdk-trace': 3.2.0(@opentelemetry/api@1.10.0)
       awilix: 14.0.2
       pg: 8.23.1
@@ -6216,32 +6267,32 @@ snapshots:
       - supports-color
       - tedious
 
-  '@medusajs/framework@2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7)':
+  '@medusajs/framework@2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7)':
     dependencies:
-      '@aws-sdk/client-dynamodb': 3.1200.0
+      '@aws-sdk/client-dynamodb': 3.1204.0
       '@jercle/yargonaut': 1.1.5
-      '@medusajs/cli': 2.25.11(@types/node@26.6.13)
-      '@medusajs/deps': 2.25.11(@types/node@26.6.13)
-      '@medusajs/modules-sdk': 2.25.11(@types/node@26.6.13)(express@5.3.0)
-      '@medusajs/orchestration': 2.25.11(@types/node@26.6.13)(express@5.3.0)
-      '@medusajs/telemetry': 2.25.11
-      '@medusajs/types': 2.25.11(express@5.3.0)(redis@6.4.0(@opentelemetry/api@1.10.0))(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))
-      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0)
-      '@medusajs/workflows-sdk': 2.25.11(@types/node@26.6.13)(express@5.3.0)
+      '@medusajs/cli': 2.25.11(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/deps': 2.25.11(@types/node@26.6.13)(supports-color@5.5.0)
+      '@medusajs/modules-sdk': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/orchestration': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/telemetry': 2.25.11(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/types': 2.25.11(express@5.3.0(supports-color@5.5.0))(redis@6.4.0(@opentelemetry/api@1.10.0))(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))
+      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/workflows-sdk': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
       '@types/express': 5.0.6
       chokidar: 6.0.1
-      compression: 1.8.2
+      compression: 1.8.2(supports-color@5.5.0)
       connect-dynamodb: 3.0.5
-      connect-redis: 11.0.0(express-session@1.19.0)(redis@6.4.0(@opentelemetry/api@1.10.0))
+      connect-redis: 11.0.0(express-session@1.19.0(supports-color@5.5.0))(redis@6.4.0(@opentelemetry/api@1.10.0))
       cookie-parser: 1.4.7
       cors: 2.8.6
-      express: 5.3.0
-      express-session: 1.19.0
+      express: 5.3.0(supports-color@5.5.0)
+      express-session: 1.19.0(supports-color@5.5.0)
       glob: 15.0.14
       http-errors: 2.0.1
       jsonwebtoken: 9.0.3
       lodash.memoize: 4.1.2
-      morgan: 1.12.1
+      morgan: 1.12.1(supports-color@5.5.0)
       path-to-regexp: 9.0.1
       redis: 6.4.0(@opentelemetry/api@1.10.0)
       tsconfig-paths: 4.2.0
@@ -6264,15 +6315,15 @@ snapshots:
       - vite
       - zod
 
-  '@medusajs/locking@2.25.11(@medusajs/framework@2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7))':
+  '@medusajs/locking@2.25.11(@medusajs/framework@2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7))':
     dependencies:
-      '@medusajs/framework': 2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7)
+      '@medusajs/framework': 2.25.11(@medusajs/cli@2.25.11(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0))(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))(zod@4.6.7)
 
-  '@medusajs/modules-sdk@2.25.11(@types/node@26.6.13)(express@5.3.0)':
+  '@medusajs/modules-sdk@2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
-      '@medusajs/deps': 2.25.11(@types/node@26.6.13)
-      '@medusajs/query': 2.25.11(@types/node@26.6.13)(express@5.3.0)
-      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0)
+      '@medusajs/deps': 2.25.11(@types/node@26.6.13)(supports-color@5.5.0)
+      '@medusajs/query': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
     transitivePeerDependencies:
       - '@types/node'
       - better-sqlite3
@@ -6287,10 +6338,10 @@ snapshots:
       - supports-color
       - tedious
 
-  '@medusajs/orchestration@2.25.11(@types/node@26.6.13)(express@5.3.0)':
+  '@medusajs/orchestration@2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
-      '@medusajs/deps': 2.25.11(@types/node@26.6.13)
-      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0)
+      '@medusajs/deps': 2.25.11(@types/node@26.6.13)(supports-color@5.5.0)
+      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
       ulid: 3.0.2
     transitivePeerDependencies:
       - '@types/node'
@@ -6306,10 +6357,10 @@ snapshots:
       - supports-color
       - tedious
 
-  '@medusajs/query@2.25.11(@types/node@26.6.13)(express@5.3.0)':
+  '@medusajs/query@2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
-      '@medusajs/deps': 2.25.11(@types/node@26.6.13)
-      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0)
+      '@medusajs/deps': 2.25.11(@types/node@26.6.13)(supports-color@5.5.0)
+      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
     transitivePeerDependencies:
       - '@types/node'
       - better-sqlite3
@@ -6324,10 +6375,10 @@ snapshots:
       - supports-color
       - tedious
 
-  '@medusajs/telemetry@2.25.11':
+  '@medusajs/telemetry@2.25.11(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
       '@babel/runtime': 8.1.10
-      axios: 1.23.0
+      axios: 1.23.0(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0)
       boxen: 9.0.0
       ci-info: 4.6.0
       configstore: 8.0.0
@@ -6337,26 +6388,26 @@ snapshots:
       - debug
       - supports-color
 
-  '@medusajs/types@2.25.11(express@5.3.0)(redis@6.4.0(@opentelemetry/api@1.10.0))(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))':
+  '@medusajs/types@2.25.11(express@5.3.0(supports-color@5.5.0))(redis@6.4.0(@opentelemetry/api@1.10.0))(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1))':
     dependencies:
       bignumber.js: 11.2.0
     optionalDependencies:
-      express: 5.3.0
+      express: 5.3.0(supports-color@5.5.0)
       redis: 6.4.0(@opentelemetry/api@1.10.0)
       vite: 8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(tsx@4.23.18)(yaml@2.9.1)
 
-  '@medusajs/utils@2.25.11(@types/node@26.6.13)(express@5.3.0)':
+  '@medusajs/utils@2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
       '@graphql-codegen/core': 7.0.0(graphql@17.2.0)
       '@graphql-codegen/typescript': 7.0.3(graphql@17.2.0)
       '@graphql-tools/merge': 10.0.13(graphql@17.2.0)
       '@graphql-tools/schema': 11.0.13(graphql@17.2.0)
-      '@medusajs/deps': 2.25.11(@types/node@26.6.13)
+      '@medusajs/deps': 2.25.11(@types/node@26.6.13)(supports-color@5.5.0)
       '@types/pluralize': 0.0.33
       bignumber.js: 11.2.0
       dotenv: 18.0.10
       dotenv-expand: 13.0.0
-      express: 5.3.0
+      express: 5.3.0(supports-color@5.5.0)
       graphql: 17.2.0
       jsonwebtoken: 9.0.3
       pg-connection-string: 2.14.1
@@ -6375,9 +6426,9 @@ snapshots:
       - supports-color
       - tedious
 
-  '@medusajs/workflow-engine@2.25.11(@types/node@26.6.13)(express@5.3.0)':
+  '@medusajs/workflow-engine@2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
-      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0)
+      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
       cron-parser: 5.12.2
       ulid: 3.0.2
     transitivePeerDependencies:
@@ -6394,13 +6445,13 @@ snapshots:
       - supports-color
       - tedious
 
-  '@medusajs/workflows-sdk@2.25.11(@types/node@26.6.13)(express@5.3.0)':
+  '@medusajs/workflows-sdk@2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)':
     dependencies:
-      '@medusajs/deps': 2.25.11(@types/node@26.6.13)
-      '@medusajs/modules-sdk': 2.25.11(@types/node@26.6.13)(express@5.3.0)
-      '@medusajs/orchestration': 2.25.11(@types/node@26.6.13)(express@5.3.0)
-      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0)
-      '@medusajs/workflow-engine': 2.25.11(@types/node@26.6.13)(express@5.3.0)
+      '@medusajs/deps': 2.25.11(@types/node@26.6.13)(supports-color@5.5.0)
+      '@medusajs/modules-sdk': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/orchestration': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/utils': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
+      '@medusajs/workflow-engine': 2.25.11(@types/node@26.6.13)(express@5.3.0(supports-color@5.5.0))(supports-color@5.5.0)
       ulid: 3.0.2
     transitivePeerDependencies:
       - '@types/node'
@@ -6416,11 +6467,11 @@ snapshots:
       - supports-color
       - tedious
 
-  '@mikro-orm/cli@6.6.17(pg@8.23.1)':
+  '@mikro-orm/cli@6.6.17(pg@8.23.1)(supports-color@5.5.0)':
     dependencies:
       '@jercle/yargonaut': 1.1.5
       '@mikro-orm/core': 6.6.17
-      '@mikro-orm/knex': 6.6.17(@mikro-orm/core@6.6.17)(pg@8.23.1)
+      '@mikro-orm/knex': 6.6.17(@mikro-orm/core@6.6.17)(pg@8.23.1)(supports-color@5.5.0)
       fs-extra: 11.3.3
       tsconfig-paths: 4.2.0
       yargs: 17.7.2
@@ -6447,11 +6498,11 @@ snapshots:
       mikro-orm: 6.6.17
       reflect-metadata: 0.2.2
 
-  '@mikro-orm/knex@6.6.17(@mikro-orm/core@6.6.17)(pg@8.20.0)':
+  '@mikro-orm/knex@6.6.17(@mikro-orm/core@6.6.17)(pg@8.20.0)(supports-color@5.5.0)':
     dependencies:
       '@mikro-orm/core': 6.6.17
       fs-extra: 11.3.3
-      knex: 3.2.10(pg@8.20.0)
+      knex: 3.2.10(pg@8.20.0)(supports-color@5.5.0)
       sqlstring: 2.3.3
     transitivePeerDependencies:
       - mysql
@@ -6463,11 +6514,11 @@ snapshots:
       - supports-color
       - tedious
 
-  '@mikro-orm/knex@6.6.17(@mikro-orm/core@6.6.17)(pg@8.23.1)':
+  '@mikro-orm/knex@6.6.17(@mikro-orm/core@6.6.17)(pg@8.23.1)(supports-color@5.5.0)':
     dependencies:
       '@mikro-orm/core': 6.6.17
       fs-extra: 11.3.3
-      knex: 3.2.10(pg@8.23.1)
+      knex: 3.2.10(pg@8.23.1)(supports-color@5.5.0)
       sqlstring: 2.3.3
     transitivePeerDependencies:
       - mysql
@@ -6479,10 +6530,10 @@ snapshots:
       - supports-color
       - tedious
 
-  '@mikro-orm/migrations@6.6.17(@mikro-orm/core@6.6.17)(@types/node@26.6.13)(pg@8.23.1)':
+  '@mikro-orm/migrations@6.6.17(@mikro-orm/core@6.6.17)(@types/node@26.6.13)(pg@8.23.1)(supports-color@5.5.0)':
     dependencies:
       '@mikro-orm/core': 6.6.17
-      '@mikro-orm/knex': 6.6.17(@mikro-orm/core@6.6.17)(pg@8.23.1)
+      '@mikro-orm/knex': 6.6.17(@mikro-orm/core@6.6.17)(pg@8.23.1)(supports-color@5.5.0)
       fs-extra: 11.3.3
       umzug: 3.8.2(@types/node@26.6.13)
     transitivePeerDependencies:
@@ -6499,10 +6550,10 @@ snapshots:
       - supports-color
       - tedious
 
-  '@mikro-orm/postgresql@6.6.17(@mikro-orm/core@6.6.17)':
+  '@mikro-orm/postgresql@6.6.17(@mikro-orm/core@6.6.17)(supports-color@5.5.0)':
     dependencies:
       '@mikro-orm/core': 6.6.17
-      '@mikro-orm/knex': 6.6.17(@mikro-orm/core@6.6.17)(pg@8.20.0)
+      '@mikro-orm/knex': 6.6.17(@mikro-orm/core@6.6.17)(pg@8.20.0)(supports-color@5.5.0)
       pg: 8.20.0
       postgres-array: 3.0.4
       postgres-date: 2.1.0
@@ -6707,11 +6758,11 @@ snapshots:
       '@opentelemetry/sdk-trace': 3.1.1(@opentelemetry/api@1.10.0)
       '@opentelemetry/semantic-conventions': 1.45.0
 
-  '@opentelemetry/instrumentation-pg@0.78.0(@opentelemetry/api@1.10.0)':
+  '@opentelemetry/instrumentation-pg@0.78.0(@opentelemetry/api@1.10.0)(supports-color@5.5.0)':
     dependencies:
       '@opentelemetry/api': 1.10.0
       '@opentelemetry/core': 3.2.0(@opentelemetry/api@1.10.0)
-      '@opentelemetry/instrumentation': 0.301.2(@opentelemetry/api@1.10.0)
+      '@opentelemetry/instrumentation': 0.301.2(@opentelemetry/api@1.10.0)(supports-color@5.5.0)
       '@opentelemetry/semantic-conventions': 1.45.0
       '@opentelemetry/sql-common': 0.43.2(@opentelemetry/api@1.10.0)
       '@types/pg': 8.15.6
@@ -6719,11 +6770,11 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  '@opentelemetry/instrumentation@0.301.2(@opentelemetry/api@1.10.0)':
+  '@opentelemetry/instrumentation@0.301.2(@opentelemetry/api@1.10.0)(supports-color@5.5.0)':
     dependencies:
       '@opentelemetry/api': 1.10.0
       import-in-the-middle: 3.7.2
-      require-in-the-middle: 8.0.1
+      require-in-the-middle: 8.0.1(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
@@ -6780,7 +6831,7 @@ snapshots:
       '@opentelemetry/core': 3.1.1(@opentelemetry/api@1.10.0)
       '@opentelemetry/resources': 3.1.1(@opentelemetry/api@1.10.0)
 
-  '@opentelemetry/sdk-node@0.301.2(@opentelemetry/api@1.10.0)':
+  '@opentelemetry/sdk-node@0.301.2(@opentelemetry/api@1.10.0)(supports-color@5.5.0)':
     dependencies:
       '@opentelemetry/api': 1.10.0
       '@opentelemetry/configuration': 0.301.2(@opentelemetry/api@1.10.0)
@@ -6797,7 +6848,7 @@ snapshots:
       '@opentelemetry/exporter-trace-otlp-http': 0.301.2(@opentelemetry/api@1.10.0)
       '@opentelemetry/exporter-trace-otlp-proto': 0.301.2(@opentelemetry/api@1.10.0)
       '@opentelemetry/exporter-zipkin': 3.1.1(@opentelemetry/api@1.10.0)
-      '@opentelemetry/instrumentation': 0.301.2(@opentelemetry/api@1.10.0)
+      '@opentelemetry/instrumentation': 0.301.2(@opentelemetry/api@1.10.0)(supports-color@5.5.0)
       '@opentelemetry/otlp-exporter-base': 0.301.2(@opentelemetry/api@1.10.0)
       '@opentelemetry/otlp-grpc-exporter-base': 0.301.2(@opentelemetry/api@1.10.0)
       '@opentelemetry/propagator-b3': 3.1.1(@opentelemetry/api@1.10.0)
@@ -6893,19 +6944,19 @@ snapshots:
 
   '@pkgr/core@0.3.6': {}
 
-  '@pm2/js-api@0.8.1':
+  '@pm2/js-api@0.8.1(supports-color@5.5.0)':
     dependencies:
       async: 2.6.4
-      debug: 4.3.7
+      debug: 4.3.7(supports-color@5.5.0)
       eventemitter2: 6.4.9
-      extrareqp2: 1.0.0(debug@4.3.7)
+      extrareqp2: 1.0.0(debug@4.3.7(supports-color@5.5.0))
       ws: 8.23.4
     transitivePeerDependencies:
       - bufferutil
       - supports-color
       - utf-8-validate
 
-  '@pm2/pm2-version-check@1.0.4':
+  '@pm2/pm2-version-check@1.0.4(supports-color@5.5.0)':
     dependencies:
       debug: 4.4.3(supports-color@5.5.0)
     transitivePeerDependencies:
@@ -7016,6 +7067,19 @@ snapshots:
     optionalDependencies:
       '@types/node': 26.6.13
 
+  '@rushstack/node-core-library@5.13.0(@types/node@26.6.13)':
+    dependencies:
+      ajv: 8.13.0
+      ajv-draft-04: 1.0.0(ajv@8.13.0)
+      ajv-formats: 3.0.1(ajv@8.13.0)
+      fs-extra: 11.3.3
+      import-lazy: 4.0.0
+      jju: 1.4.0
+      resolve: 1.22.14
+      semver: 7.5.4
+    optionalDependencies:
+      '@types/node': 26.6.13
+
   '@rushstack/terminal@0.10.0(@types/node@26.6.13)':
     dependencies:
       '@rushstack/node-core-library': 4.0.2(@types/node@26.6.13)
@@ -7023,9 +7087,25 @@ snapshots:
     optionalDependencies:
       '@types/node': 26.6.13
 
+  '@rushstack/terminal@0.15.2(@types/node@26.6.13)':
+    dependencies:
+      '@rushstack/node-core-library': 5.13.0(@types/node@26.6.13)
+      supports-color: 8.1.1
+    optionalDependencies:
+      '@types/node': 26.6.13
+
   '@rushstack/ts-command-line@4.19.1(@types/node@26.6.13)':
     dependencies:
       '@rushstack/terminal': 0.10.0(@types/node@26.6.13)
+      '@types/argparse': 1.0.38
+      argparse: 1.0.10
+      string-argv: 0.3.2
+    transitivePeerDependencies:
+      - '@types/node'
+
+  '@rushstack/ts-command-line@4.23.7(@types/node@26.6.13)':
+    dependencies:
+      '@rushstack/terminal': 0.15.2(@types/node@26.6.13)
       '@types/argparse': 1.0.38
       argparse: 1.0.10
       string-argv: 0.3.2
@@ -7417,7 +7497,7 @@ snapshots:
 
   '@whatwg-node/node-fetch@0.9.9':
     dependencies:
-      '@fastify/busboy': 3.2.9
+      '@fastify/busboy': 3.2.8
       '@whatwg-node/disposablestack': 0.1.0
       '@whatwg-node/promise-helpers': 2.0.2
       tslib: 2.9.1
@@ -7438,13 +7518,28 @@ snapshots:
 
   acorn@8.19.2: {}
 
-  agent-base@6.0.2:
+  agent-base@6.0.2(supports-color@5.5.0):
     dependencies:
       debug: 4.4.3(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
   agent-base@7.1.4: {}
+
+  ajv-draft-04@1.0.0(ajv@8.13.0):
+    optionalDependencies:
+      ajv: 8.13.0
+
+  ajv-formats@3.0.1(ajv@8.13.0):
+    optionalDependencies:
+      ajv: 8.13.0
+
+  ajv@8.13.0:
+    dependencies:
+      fast-deep-equal: 3.1.5
+      json-schema-traverse: 1.1.0
+      require-from-string: 2.0.2
+      uri-js: 4.4.1
 
   amp-message@0.1.2:
     dependencies:
@@ -7470,7 +7565,7 @@ snapshots:
 
   ansis@4.0.0-node10: {}
 
-  ansis@4.6.2: {}
+  ansis@4.6.3: {}
 
   anymatch@3.1.3:
     dependencies:
@@ -7516,34 +7611,34 @@ snapshots:
     dependencies:
       fast-glob: 3.3.3
 
-  axios@1.23.0:
+  axios@1.23.0(debug@4.3.7(supports-color@5.5.0))(supports-color@5.5.0):
     dependencies:
-      follow-redirects: 1.16.3(debug@4.3.7)
+      follow-redirects: 1.16.3(debug@4.3.7(supports-color@5.5.0))
       form-data: 4.0.7
-      https-proxy-agent: 5.0.2
+      https-proxy-agent: 5.0.2(supports-color@5.5.0)
     transitivePeerDependencies:
       - debug
       - supports-color
 
-  babel-jest@30.5.2(@babel/core@7.29.21):
+  babel-jest@30.5.2(@babel/core@7.29.21(supports-color@5.5.0))(supports-color@5.5.0):
     dependencies:
-      '@babel/core': 7.29.21
-      '@jest/transform': 30.5.2
+      '@babel/core': 7.29.21(supports-color@5.5.0)
+      '@jest/transform': 30.5.2(supports-color@5.5.0)
       '@types/babel__core': 7.20.5
-      babel-plugin-istanbul: 8.0.2
-      babel-preset-jest: 30.5.0(@babel/core@7.29.21)
+      babel-plugin-istanbul: 8.0.2(supports-color@5.5.0)
+      babel-preset-jest: 30.5.0(@babel/core@7.29.21(supports-color@5.5.0))
       chalk: 4.1.2
       graceful-fs: 4.2.12
       slash: 3.0.0
     transitivePeerDependencies:
       - supports-color
 
-  babel-plugin-istanbul@8.0.2:
+  babel-plugin-istanbul@8.0.2(supports-color@5.5.0):
     dependencies:
       '@babel/helper-plugin-utils': 7.29.17
       '@istanbuljs/load-nyc-config': 1.1.0
       '@istanbuljs/schema': 0.1.6
-      istanbul-lib-instrument: 6.0.3
+      istanbul-lib-instrument: 6.0.3(supports-color@5.5.0)
       test-exclude: 7.0.2
     transitivePeerDependencies:
       - supports-color
@@ -7552,30 +7647,30 @@ snapshots:
     dependencies:
       '@types/babel__core': 7.20.5
 
-  babel-preset-current-node-syntax@1.2.0(@babel/core@7.29.21):
+  babel-preset-current-node-syntax@1.2.0(@babel/core@7.29.21(supports-color@5.5.0)):
     dependencies:
-      '@babel/core': 7.29.21
-      '@babel/plugin-syntax-async-generators': 7.8.4(@babel/core@7.29.21)
-      '@babel/plugin-syntax-bigint': 7.8.3(@babel/core@7.29.21)
-      '@babel/plugin-syntax-class-properties': 7.12.13(@babel/core@7.29.21)
-      '@babel/plugin-syntax-class-static-block': 7.14.5(@babel/core@7.29.21)
-      '@babel/plugin-syntax-import-attributes': 7.29.17(@babel/core@7.29.21)
-      '@babel/plugin-syntax-import-meta': 7.10.4(@babel/core@7.29.21)
-      '@babel/plugin-syntax-json-strings': 7.8.3(@babel/core@7.29.21)
-      '@babel/plugin-syntax-logical-assignment-operators': 7.10.4(@babel/core@7.29.21)
-      '@babel/plugin-syntax-nullish-coalescing-operator': 7.8.3(@babel/core@7.29.21)
-      '@babel/plugin-syntax-numeric-separator': 7.10.4(@babel/core@7.29.21)
-      '@babel/plugin-syntax-object-rest-spread': 7.8.3(@babel/core@7.29.21)
-      '@babel/plugin-syntax-optional-catch-binding': 7.8.3(@babel/core@7.29.21)
-      '@babel/plugin-syntax-optional-chaining': 7.8.3(@babel/core@7.29.21)
-      '@babel/plugin-syntax-private-property-in-object': 7.14.5(@babel/core@7.29.21)
-      '@babel/plugin-syntax-top-level-await': 7.14.5(@babel/core@7.29.21)
+      '@babel/core': 7.29.21(supports-color@5.5.0)
+      '@babel/plugin-syntax-async-generators': 7.8.4(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-bigint': 7.8.3(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-class-properties': 7.12.13(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-class-static-block': 7.14.5(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-import-attributes': 7.29.17(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-import-meta': 7.10.4(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-json-strings': 7.8.3(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-logical-assignment-operators': 7.10.4(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-nullish-coalescing-operator': 7.8.3(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-numeric-separator': 7.10.4(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-object-rest-spread': 7.8.3(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-optional-catch-binding': 7.8.3(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-optional-chaining': 7.8.3(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-private-property-in-object': 7.14.5(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-top-level-await': 7.14.5(@babel/core@7.29.21(supports-color@5.5.0))
 
-  babel-preset-jest@30.5.0(@babel/core@7.29.21):
+  babel-preset-jest@30.5.0(@babel/core@7.29.21(supports-color@5.5.0)):
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       babel-plugin-jest-hoist: 30.5.0
-      babel-preset-current-node-syntax: 1.2.0(@babel/core@7.29.21)
+      babel-preset-current-node-syntax: 1.2.0(@babel/core@7.29.21(supports-color@5.5.0))
 
   balanced-match@1.0.2: {}
 
@@ -7599,7 +7694,7 @@ snapshots:
 
   binary-extensions@2.3.0: {}
 
-  body-parser@2.4.0:
+  body-parser@2.4.0(supports-color@5.5.0):
     dependencies:
       bytes: 3.1.2
       content-type: 2.1.0
@@ -7613,7 +7708,7 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  bowser@2.15.2: {}
+  bowser@2.15.1: {}
 
   boxen@9.0.0:
     dependencies:
@@ -7640,7 +7735,7 @@ snapshots:
   browserslist@4.30.1:
     dependencies:
       baseline-browser-mapping: 2.11.48
-      caniuse-lite: 1.0.30001837
+      caniuse-lite: 1.0.30001838
       electron-to-chromium: 1.5.521
       node-releases: 2.0.75
       update-browserslist-db: 1.4.1(browserslist@4.30.1)
@@ -7681,7 +7776,7 @@ snapshots:
 
   camelcase@6.3.0: {}
 
-  caniuse-lite@1.0.30001837: {}
+  caniuse-lite@1.0.30001838: {}
 
   chai@6.3.0: {}
 
@@ -7802,13 +7897,13 @@ snapshots:
 
   compressible@2.0.18:
     dependencies:
-      mime-db: 1.52.0
+      mime-db: 1.54.0
 
-  compression@1.8.2:
+  compression@1.8.2(supports-color@5.5.0):
     dependencies:
       bytes: 3.1.2
       compressible: 2.0.18
-      debug: 2.6.9
+      debug: 2.6.9(supports-color@5.5.0)
       destroy: 1.2.0
       negotiator: 0.6.5
       on-headers: 1.1.0
@@ -7827,11 +7922,11 @@ snapshots:
 
   connect-dynamodb@3.0.5:
     optionalDependencies:
-      '@aws-sdk/client-dynamodb': 3.1200.0
+      '@aws-sdk/client-dynamodb': 3.1204.0
 
-  connect-redis@11.0.0(express-session@1.19.0)(redis@6.4.0(@opentelemetry/api@1.10.0)):
+  connect-redis@11.0.0(express-session@1.19.0(supports-color@5.5.0))(redis@6.4.0(@opentelemetry/api@1.10.0)):
     dependencies:
-      express-session: 1.19.0
+      express-session: 1.19.0(supports-color@5.5.0)
       redis: 6.4.0(@opentelemetry/api@1.10.0)
 
   content-disposition@2.0.1: {}
@@ -7897,19 +7992,25 @@ snapshots:
 
   dayjs@1.11.15: {}
 
-  dayjs@1.11.23: {}
+  dayjs@1.12.1: {}
 
-  debug@2.6.9:
+  debug@2.6.9(supports-color@5.5.0):
     dependencies:
       ms: 2.0.0
+    optionalDependencies:
+      supports-color: 5.5.0
 
-  debug@4.3.4:
+  debug@4.3.4(supports-color@5.5.0):
     dependencies:
       ms: 2.1.2
+    optionalDependencies:
+      supports-color: 5.5.0
 
-  debug@4.3.7:
+  debug@4.3.7(supports-color@5.5.0):
     dependencies:
       ms: 2.1.3
+    optionalDependencies:
+      supports-color: 5.5.0
 
   debug@4.4.3(supports-color@5.5.0):
     dependencies:
@@ -7963,7 +8064,7 @@ snapshots:
     dependencies:
       call-bind-apply-helpers: 1.0.2
       es-errors: 1.3.0
-      gopd: 1.2.0
+      gopd: 1.2.1
 
   eastasianwidth@0.2.0: {}
 
@@ -7991,7 +8092,7 @@ snapshots:
 
   encodeurl@2.0.3: {}
 
-  engine.io-client@6.6.9:
+  engine.io-client@6.6.9(supports-color@5.5.0):
     dependencies:
       '@socket.io/component-emitter': 3.1.2
       debug: 4.4.3(supports-color@5.5.0)
@@ -8005,7 +8106,7 @@ snapshots:
 
   engine.io-parser@5.2.3: {}
 
-  engine.io@6.6.14:
+  engine.io@6.6.14(supports-color@5.5.0):
     dependencies:
       '@types/cors': 2.8.19
       '@types/node': 26.6.13
@@ -8139,11 +8240,11 @@ snapshots:
       jest-mock: 30.5.2
       jest-util: 30.5.1
 
-  express-session@1.19.0:
+  express-session@1.19.0(supports-color@5.5.0):
     dependencies:
       cookie: 0.7.2
       cookie-signature: 1.0.7
-      debug: 2.6.9
+      debug: 2.6.9(supports-color@5.5.0)
       depd: 2.0.0
       on-headers: 1.1.0
       parseurl: 1.3.3
@@ -8152,10 +8253,10 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  express@5.3.0:
+  express@5.3.0(supports-color@5.5.0):
     dependencies:
       accepts: 2.0.0
-      body-parser: 2.4.0
+      body-parser: 2.4.0(supports-color@5.5.0)
       content-disposition: 2.0.1
       content-type: 2.1.0
       cookie: 0.7.2
@@ -8165,7 +8266,7 @@ snapshots:
       encodeurl: 2.0.3
       escape-html: 1.0.3
       etag: 1.8.1
-      finalhandler: 2.1.1
+      finalhandler: 2.1.1(supports-color@5.5.0)
       fresh: 2.0.0
       http-errors: 2.0.1
       merge-descriptors: 2.0.0
@@ -8176,20 +8277,22 @@ snapshots:
       proxy-addr: 2.0.8
       qs: 6.17.2
       range-parser: 1.3.0
-      router: 2.3.0
-      send: 1.2.1
-      serve-static: 2.2.1
+      router: 2.3.0(supports-color@5.5.0)
+      send: 1.2.1(supports-color@5.5.0)
+      serve-static: 2.2.1(supports-color@5.5.0)
       statuses: 2.0.2
       type-is: 2.1.0
       vary: 1.1.2
     transitivePeerDependencies:
       - supports-color
 
-  extrareqp2@1.0.0(debug@4.3.7):
+  extrareqp2@1.0.0(debug@4.3.7(supports-color@5.5.0)):
     dependencies:
-      follow-redirects: 1.16.3(debug@4.3.7)
+      follow-redirects: 1.16.3(debug@4.3.7(supports-color@5.5.0))
     transitivePeerDependencies:
       - debug
+
+  fast-deep-equal@3.1.5: {}
 
   fast-glob@3.3.3:
     dependencies:
@@ -8244,7 +8347,7 @@ snapshots:
     dependencies:
       to-regex-range: 5.0.1
 
-  finalhandler@2.1.1:
+  finalhandler@2.1.1(supports-color@5.5.0):
     dependencies:
       debug: 4.4.3(supports-color@5.5.0)
       encodeurl: 2.0.3
@@ -8262,9 +8365,9 @@ snapshots:
 
   fn.name@1.1.0: {}
 
-  follow-redirects@1.16.3(debug@4.3.7):
+  follow-redirects@1.16.3(debug@4.3.7(supports-color@5.5.0)):
     optionalDependencies:
-      debug: 4.3.7
+      debug: 4.3.7(supports-color@5.5.0)
 
   foreground-child@3.3.1:
     dependencies:
@@ -8331,7 +8434,7 @@ snapshots:
       function-bind: 1.1.2
       generator-function: 2.0.1
       get-proto: 1.0.1
-      gopd: 1.2.0
+      gopd: 1.2.1
       has-symbols: 1.1.0
       hasown: 2.0.4
       math-intrinsics: 1.1.0
@@ -8373,7 +8476,7 @@ snapshots:
 
   glob@15.0.14:
     dependencies:
-      minimatch: 11.0.37
+      minimatch: 11.0.38
       path-scurry: 4.1.9
 
   globby@11.1.0:
@@ -8385,7 +8488,7 @@ snapshots:
       merge2: 1.4.1
       slash: 3.0.0
 
-  gopd@1.2.0: {}
+  gopd@1.2.1: {}
 
   got@16.4.0:
     dependencies:
@@ -8405,7 +8508,7 @@ snapshots:
   graphql-tag@2.13.0(graphql@17.2.0):
     dependencies:
       graphql: 17.2.0
-      tslib: 2.9.1
+      tslib: 2.8.1
 
   graphql@17.2.0: {}
 
@@ -8445,21 +8548,21 @@ snapshots:
       statuses: 2.0.2
       toidentifier: 1.0.1
 
-  http-proxy-agent@7.0.2:
+  http-proxy-agent@7.0.2(supports-color@5.5.0):
     dependencies:
       agent-base: 7.1.4
       debug: 4.4.3(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
-  https-proxy-agent@5.0.2:
+  https-proxy-agent@5.0.2(supports-color@5.5.0):
     dependencies:
-      agent-base: 6.0.2
+      agent-base: 6.0.2(supports-color@5.5.0)
       debug: 4.4.3(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
-  https-proxy-agent@7.0.7:
+  https-proxy-agent@7.0.7(supports-color@5.5.0):
     dependencies:
       agent-base: 7.1.4
       debug: 4.4.3(supports-color@5.5.0)
@@ -8612,9 +8715,9 @@ snapshots:
 
   istanbul-lib-coverage@3.2.2: {}
 
-  istanbul-lib-instrument@6.0.3:
+  istanbul-lib-instrument@6.0.3(supports-color@5.5.0):
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/parser': 7.29.21
       '@istanbuljs/schema': 0.1.6
       istanbul-lib-coverage: 3.2.2
@@ -8628,7 +8731,7 @@ snapshots:
       make-dir: 4.0.0
       supports-color: 7.2.0
 
-  istanbul-lib-source-maps@5.0.6:
+  istanbul-lib-source-maps@5.0.6(supports-color@5.5.0):
     dependencies:
       '@jridgewell/trace-mapping': 0.3.31
       debug: 4.4.3(supports-color@5.5.0)
@@ -8653,10 +8756,10 @@ snapshots:
       jest-util: 30.5.1
       p-limit: 3.1.0
 
-  jest-circus@30.5.2:
+  jest-circus@30.5.2(supports-color@5.5.0):
     dependencies:
       '@jest/environment': 30.5.2
-      '@jest/expect': 30.5.2
+      '@jest/expect': 30.5.2(supports-color@5.5.0)
       '@jest/test-result': 30.5.2
       '@jest/types': 30.5.1
       '@types/node': 26.6.13
@@ -8667,8 +8770,8 @@ snapshots:
       jest-each: 30.5.2
       jest-matcher-utils: 30.5.2
       jest-message-util: 30.5.1
-      jest-runtime: 30.5.2
-      jest-snapshot: 30.5.2
+      jest-runtime: 30.5.2(supports-color@5.5.0)
+      jest-snapshot: 30.5.2(supports-color@5.5.0)
       jest-util: 30.5.1
       p-limit: 3.1.0
       pretty-format: 30.5.1
@@ -8679,15 +8782,15 @@ snapshots:
       - babel-plugin-macros
       - supports-color
 
-  jest-cli@30.5.2(@types/node@26.6.13):
+  jest-cli@30.5.2(@types/node@26.6.13)(supports-color@5.5.0):
     dependencies:
-      '@jest/core': 30.5.2
+      '@jest/core': 30.5.2(supports-color@5.5.0)
       '@jest/test-result': 30.5.2
       '@jest/types': 30.5.1
       chalk: 4.1.2
       exit-x: 0.2.2
       import-local: 3.2.0
-      jest-config: 30.5.2(@types/node@26.6.13)
+      jest-config: 30.5.2(@types/node@26.6.13)(supports-color@5.5.0)
       jest-util: 30.5.1
       jest-validate: 30.5.1
       yargs: 17.7.3
@@ -8698,25 +8801,25 @@ snapshots:
       - supports-color
       - ts-node
 
-  jest-config@30.5.2(@types/node@26.6.13):
+  jest-config@30.5.2(@types/node@26.6.13)(supports-color@5.5.0):
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@jest/get-type': 30.5.0
       '@jest/pattern': 30.5.0
       '@jest/test-sequencer': 30.5.2
       '@jest/types': 30.5.1
-      babel-jest: 30.5.2(@babel/core@7.29.21)
+      babel-jest: 30.5.2(@babel/core@7.29.21(supports-color@5.5.0))(supports-color@5.5.0)
       chalk: 4.1.2
       ci-info: 4.6.0
       deepmerge: 4.3.1
       glob: 13.0.7
       graceful-fs: 4.2.12
-      jest-circus: 30.5.2
+      jest-circus: 30.5.2(supports-color@5.5.0)
       jest-docblock: 30.5.0
       jest-environment-node: 30.5.2
       jest-regex-util: 30.5.0
       jest-resolve: 30.5.1
-      jest-runner: 30.5.2
+      jest-runner: 30.5.2(supports-color@5.5.0)
       jest-util: 30.5.1
       jest-validate: 30.5.1
       parse-json: 5.2.0
@@ -8749,12 +8852,12 @@ snapshots:
       jest-util: 30.5.1
       pretty-format: 30.5.1
 
-  jest-environment-jsdom@30.5.2:
+  jest-environment-jsdom@30.5.2(supports-color@5.5.0):
     dependencies:
       '@jest/environment': 30.5.2
-      '@jest/environment-jsdom-abstract': 30.5.2(@types/jsdom@21.1.7)(jsdom@26.1.0)
+      '@jest/environment-jsdom-abstract': 30.5.2(@types/jsdom@21.1.7)(jsdom@26.1.0(supports-color@5.5.0))
       '@types/jsdom': 21.1.7
-      jsdom: 26.1.0
+      jsdom: 26.1.0(supports-color@5.5.0)
     transitivePeerDependencies:
       - bufferutil
       - supports-color
@@ -8818,10 +8921,10 @@ snapshots:
 
   jest-regex-util@30.5.0: {}
 
-  jest-resolve-dependencies@30.5.2:
+  jest-resolve-dependencies@30.5.2(supports-color@5.5.0):
     dependencies:
       jest-regex-util: 30.5.0
-      jest-snapshot: 30.5.2
+      jest-snapshot: 30.5.2(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
@@ -8835,13 +8938,13 @@ snapshots:
       slash: 3.0.0
       unrs-resolver: 1.13.0
 
-  jest-runner@30.5.2:
+  jest-runner@30.5.2(supports-color@5.5.0):
     dependencies:
       '@jest/console': 30.5.2
       '@jest/environment': 30.5.2
       '@jest/source-map': 30.5.2
       '@jest/test-result': 30.5.2
-      '@jest/transform': 30.5.2
+      '@jest/transform': 30.5.2(supports-color@5.5.0)
       '@jest/types': 30.5.1
       '@types/node': 26.6.13
       chalk: 4.1.2
@@ -8854,7 +8957,7 @@ snapshots:
       jest-leak-detector: 30.5.1
       jest-message-util: 30.5.1
       jest-resolve: 30.5.1
-      jest-runtime: 30.5.2
+      jest-runtime: 30.5.2(supports-color@5.5.0)
       jest-util: 30.5.1
       jest-watcher: 30.5.2
       jest-worker: 30.5.1
@@ -8862,14 +8965,14 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  jest-runtime@30.5.2:
+  jest-runtime@30.5.2(supports-color@5.5.0):
     dependencies:
       '@jest/environment': 30.5.2
       '@jest/fake-timers': 30.5.2
-      '@jest/globals': 30.5.2
+      '@jest/globals': 30.5.2(supports-color@5.5.0)
       '@jest/source-map': 30.5.2
       '@jest/test-result': 30.5.2
-      '@jest/transform': 30.5.2
+      '@jest/transform': 30.5.2(supports-color@5.5.0)
       '@jest/types': 30.5.1
       '@types/node': 26.6.13
       chalk: 4.1.2
@@ -8883,26 +8986,26 @@ snapshots:
       jest-mock: 30.5.2
       jest-regex-util: 30.5.0
       jest-resolve: 30.5.1
-      jest-snapshot: 30.5.2
+      jest-snapshot: 30.5.2(supports-color@5.5.0)
       jest-util: 30.5.1
       slash: 3.0.0
       strip-bom: 4.0.0
     transitivePeerDependencies:
       - supports-color
 
-  jest-snapshot@30.5.2:
+  jest-snapshot@30.5.2(supports-color@5.5.0):
     dependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
       '@babel/generator': 7.29.21
-      '@babel/plugin-syntax-jsx': 7.29.17(@babel/core@7.29.21)
-      '@babel/plugin-syntax-typescript': 7.29.17(@babel/core@7.29.21)
+      '@babel/plugin-syntax-jsx': 7.29.17(@babel/core@7.29.21(supports-color@5.5.0))
+      '@babel/plugin-syntax-typescript': 7.29.17(@babel/core@7.29.21(supports-color@5.5.0))
       '@babel/types': 7.29.22
       '@jest/expect-utils': 30.5.2
       '@jest/get-type': 30.5.0
       '@jest/snapshot-utils': 30.5.1
-      '@jest/transform': 30.5.2
+      '@jest/transform': 30.5.2(supports-color@5.5.0)
       '@jest/types': 30.5.1
-      babel-preset-current-node-syntax: 1.2.0(@babel/core@7.29.21)
+      babel-preset-current-node-syntax: 1.2.0(@babel/core@7.29.21(supports-color@5.5.0))
       chalk: 4.1.2
       expect: 30.5.2
       graceful-fs: 4.2.12
@@ -8953,12 +9056,12 @@ snapshots:
       merge-stream: 2.0.0
       supports-color: 8.1.1
 
-  jest@30.5.2(@types/node@26.6.13):
+  jest@30.5.2(@types/node@26.6.13)(supports-color@5.5.0):
     dependencies:
-      '@jest/core': 30.5.2
+      '@jest/core': 30.5.2(supports-color@5.5.0)
       '@jest/types': 30.5.1
       import-local: 3.2.0
-      jest-cli: 30.5.2(@types/node@26.6.13)
+      jest-cli: 30.5.2(@types/node@26.6.13)(supports-color@5.5.0)
     transitivePeerDependencies:
       - '@types/node'
       - babel-plugin-macros
@@ -8979,14 +9082,14 @@ snapshots:
     dependencies:
       argparse: 2.0.1
 
-  jsdom@26.1.0:
+  jsdom@26.1.0(supports-color@5.5.0):
     dependencies:
       cssstyle: 4.6.0
       data-urls: 5.0.0
       decimal.js: 10.6.0
       html-encoding-sniffer: 4.0.0
-      http-proxy-agent: 7.0.2
-      https-proxy-agent: 7.0.7
+      http-proxy-agent: 7.0.2(supports-color@5.5.0)
+      https-proxy-agent: 7.0.7(supports-color@5.5.0)
       is-potential-custom-element-name: 1.0.1
       nwsapi: 2.2.28
       parse5: 7.3.0
@@ -9034,6 +9137,8 @@ snapshots:
 
   json-parse-even-better-errors@2.3.1: {}
 
+  json-schema-traverse@1.1.0: {}
+
   json-stringify-safe@5.0.1: {}
 
   json5@2.2.3: {}
@@ -9078,11 +9183,11 @@ snapshots:
 
   kleur@3.0.3: {}
 
-  knex@3.2.10(pg@8.20.0):
+  knex@3.2.10(pg@8.20.0)(supports-color@5.5.0):
     dependencies:
       colorette: 2.0.19
       commander: 10.0.1
-      debug: 4.3.4
+      debug: 4.3.4(supports-color@5.5.0)
       escalade: 3.2.0
       esm: 3.2.25
       get-package-type: 0.1.0
@@ -9099,11 +9204,11 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  knex@3.2.10(pg@8.23.1):
+  knex@3.2.10(pg@8.23.1)(supports-color@5.5.0):
     dependencies:
       colorette: 2.0.19
       commander: 10.0.1
-      debug: 4.3.4
+      debug: 4.3.4(supports-color@5.5.0)
       escalade: 3.2.0
       esm: 3.2.25
       get-package-type: 0.1.0
@@ -9294,7 +9399,7 @@ snapshots:
     dependencies:
       brace-expansion: 5.1.6
 
-  minimatch@11.0.37:
+  minimatch@11.0.38:
     dependencies:
       '@isaacs/nonrecursive-glob-match': 1.2.0
       brace-expansion: 5.1.6
@@ -9313,10 +9418,10 @@ snapshots:
 
   module-details-from-path@1.0.4: {}
 
-  morgan@1.12.1:
+  morgan@1.12.1(supports-color@5.5.0):
     dependencies:
       basic-auth: 2.0.1
-      debug: 2.6.9
+      debug: 2.6.9(supports-color@5.5.0)
       depd: 2.0.0
       on-finished: 2.4.2
       on-headers: 1.1.0
@@ -9348,17 +9453,17 @@ snapshots:
     dependencies:
       content-type: 2.1.0
 
-  next@16.5.3(@babel/core@7.29.21)(@opentelemetry/api@1.10.0)(react-dom@19.3.1(react@19.3.1))(react@19.3.1):
+  next@16.5.3(@babel/core@7.29.21(supports-color@5.5.0))(@opentelemetry/api@1.10.0)(react-dom@19.3.1(react@19.3.1))(react@19.3.1):
     dependencies:
       '@next/env': 16.5.3
       '@next/safe-image-optimization': 0.0.5
       '@swc/helpers': 0.5.24
       baseline-browser-mapping: 2.11.48
-      caniuse-lite: 1.0.30001837
+      caniuse-lite: 1.0.30001838
       postcss: 8.5.23
       react: 19.3.1
       react-dom: 19.3.1(react@19.3.1)
-      styled-jsx: 5.1.6(@babel/core@7.29.21)(react@19.3.1)
+      styled-jsx: 5.1.6(@babel/core@7.29.21(supports-color@5.5.0))(react@19.3.1)
     optionalDependencies:
       '@next/swc-darwin-arm64': 16.5.3
       '@next/swc-darwin-x64': 16.5.3
@@ -9393,7 +9498,7 @@ snapshots:
       chokidar: 3.6.0
       debug: 4.4.3(supports-color@5.5.0)
       ignore-by-default: 1.0.1
-      minimatch: 11.0.37
+      minimatch: 11.0.38
       pstree.remy: 1.1.8
       semver: 7.8.6
       simple-update-notifier: 2.0.0
@@ -9446,9 +9551,9 @@ snapshots:
     dependencies:
       mimic-function: 5.0.1
 
-  openai@7.83.0(@aws-sdk/credential-provider-node@3.973.9)(@smithy/signature-v4@5.9.0)(undici@8.14.1)(ws@8.23.4)(zod@4.6.7):
+  openai@7.83.0(@aws-sdk/credential-provider-node@3.973.8)(@smithy/signature-v4@5.9.0)(undici@8.14.1)(ws@8.23.4)(zod@4.6.7):
     optionalDependencies:
-      '@aws-sdk/credential-provider-node': 3.973.9
+      '@aws-sdk/credential-provider-node': 3.973.8
       '@smithy/signature-v4': 5.9.0
       undici: 8.14.1
       ws: 8.23.4
@@ -9616,10 +9721,10 @@ snapshots:
       run-series: 1.1.9
       tv4: 1.3.0
 
-  pm2@7.1.5:
+  pm2@7.1.5(supports-color@5.5.0):
     dependencies:
-      '@pm2/js-api': 0.8.1
-      '@pm2/pm2-version-check': 1.0.4
+      '@pm2/js-api': 0.8.1(supports-color@5.5.0)
+      '@pm2/pm2-version-check': 1.0.4(supports-color@5.5.0)
       amp: 0.3.1
       amp-message: 0.1.2
       ansis: 4.0.0-node10
@@ -9782,7 +9887,9 @@ snapshots:
 
   require-directory@2.1.1: {}
 
-  require-in-the-middle@8.0.1:
+  require-from-string@2.0.2: {}
+
+  require-in-the-middle@8.0.1(supports-color@5.5.0):
     dependencies:
       debug: 4.4.3(supports-color@5.5.0)
       module-details-from-path: 1.0.4
@@ -9835,7 +9942,7 @@ snapshots:
       '@rolldown/binding-win32-arm64-msvc': 1.6.0
       '@rolldown/binding-win32-x64-msvc': 1.6.0
 
-  router@2.3.0:
+  router@2.3.0(supports-color@5.5.0):
     dependencies:
       debug: 4.4.3(supports-color@5.5.0)
       depd: 2.0.0
@@ -9879,7 +9986,7 @@ snapshots:
 
   semver@7.8.6: {}
 
-  send@1.2.1:
+  send@1.2.1(supports-color@5.5.0):
     dependencies:
       debug: 4.4.3(supports-color@5.5.0)
       encodeurl: 2.0.3
@@ -9895,12 +10002,12 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  serve-static@2.2.1:
+  serve-static@2.2.1(supports-color@5.5.0):
     dependencies:
       encodeurl: 2.0.3
       escape-html: 1.0.3
       parseurl: 1.3.3
-      send: 1.2.1
+      send: 1.2.1(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
@@ -9965,7 +10072,7 @@ snapshots:
       ansi-styles: 6.2.3
       is-fullwidth-code-point: 5.1.0
 
-  socket.io-adapter@2.5.9:
+  socket.io-adapter@2.5.9(supports-color@5.5.0):
     dependencies:
       debug: 4.4.3(supports-color@5.5.0)
       ws: 8.23.4
@@ -9974,32 +10081,32 @@ snapshots:
       - supports-color
       - utf-8-validate
 
-  socket.io-client@4.8.4:
+  socket.io-client@4.8.4(supports-color@5.5.0):
     dependencies:
       '@socket.io/component-emitter': 3.1.2
       debug: 4.4.3(supports-color@5.5.0)
-      engine.io-client: 6.6.9
-      socket.io-parser: 4.2.8
+      engine.io-client: 6.6.9(supports-color@5.5.0)
+      socket.io-parser: 4.2.8(supports-color@5.5.0)
     transitivePeerDependencies:
       - bufferutil
       - supports-color
       - utf-8-validate
 
-  socket.io-parser@4.2.8:
+  socket.io-parser@4.2.8(supports-color@5.5.0):
     dependencies:
       '@socket.io/component-emitter': 3.1.2
       debug: 4.4.3(supports-color@5.5.0)
     transitivePeerDependencies:
       - supports-color
 
-  socket.io@4.8.4:
+  socket.io@4.8.4(supports-color@5.5.0):
     dependencies:
       accepts: 1.3.9
       cors: 2.8.6
       debug: 4.4.3(supports-color@5.5.0)
-      engine.io: 6.6.14
-      socket.io-adapter: 2.5.9
-      socket.io-parser: 4.2.8
+      engine.io: 6.6.14(supports-color@5.5.0)
+      socket.io-adapter: 2.5.9(supports-color@5.5.0)
+      socket.io-parser: 4.2.8(supports-color@5.5.0)
     transitivePeerDependencies:
       - bufferutil
       - supports-color
@@ -10091,12 +10198,12 @@ snapshots:
 
   stubborn-utils@1.0.2: {}
 
-  styled-jsx@5.1.6(@babel/core@7.29.21)(react@19.3.1):
+  styled-jsx@5.1.6(@babel/core@7.29.21(supports-color@5.5.0))(react@19.3.1):
     dependencies:
       client-only: 0.0.1
       react: 19.3.1
     optionalDependencies:
-      '@babel/core': 7.29.21
+      '@babel/core': 7.29.21(supports-color@5.5.0)
 
   supports-color@5.5.0:
     dependencies:
@@ -10250,19 +10357,19 @@ snapshots:
       media-typer: 1.1.1
       mime-types: 3.0.2
 
-  typeorm-transactional@0.6.1(reflect-metadata@0.2.2)(typeorm@1.1.4(pg@8.23.1)(redis@6.4.0(@opentelemetry/api@1.10.0))):
+  typeorm-transactional@0.6.1(reflect-metadata@0.2.2)(typeorm@1.1.4(pg@8.20.0)(redis@6.4.0(@opentelemetry/api@1.10.0))(supports-color@5.5.0)):
     dependencies:
       '@types/cls-hooked': 4.3.9
       cls-hooked: 4.2.2
       reflect-metadata: 0.2.2
       semver: 7.8.6
-      typeorm: 1.1.4(pg@8.23.1)(redis@6.4.0(@opentelemetry/api@1.10.0))
+      typeorm: 1.1.4(pg@8.20.0)(redis@6.4.0(@opentelemetry/api@1.10.0))(supports-color@5.5.0)
 
-  typeorm@1.1.4(pg@8.23.1)(redis@6.4.0(@opentelemetry/api@1.10.0)):
+  typeorm@1.1.4(pg@8.20.0)(redis@6.4.0(@opentelemetry/api@1.10.0))(supports-color@5.5.0):
     dependencies:
       '@sqltools/formatter': 1.2.5
-      ansis: 4.6.2
-      dayjs: 1.11.23
+      ansis: 4.6.3
+      dayjs: 1.12.1
       debug: 4.4.3(supports-color@5.5.0)
       dedent: 1.7.2
       reflect-metadata: 0.2.2
@@ -10271,7 +10378,7 @@ snapshots:
       tslib: 2.9.1
       yargs: 18.2.1
     optionalDependencies:
-      pg: 8.23.1
+      pg: 8.20.0
       redis: 6.4.0(@opentelemetry/api@1.10.0)
     transitivePeerDependencies:
       - babel-plugin-macros
@@ -10311,7 +10418,7 @@ snapshots:
 
   umzug@3.8.2(@types/node@26.6.13):
     dependencies:
-      '@rushstack/ts-command-line': 4.19.1(@types/node@26.6.13)
+      '@rushstack/ts-command-line': 4.23.7(@types/node@26.6.13)
       emittery: 0.13.1
       fast-glob: 3.3.3
       pony-cause: 2.1.11
@@ -10376,6 +10483,10 @@ snapshots:
       browserslist: 4.30.1
       escalade: 3.2.0
       picocolors: 1.1.1
+
+  uri-js@4.4.1:
+    dependencies:
+      punycode: 2.3.1
 
   urlpattern-polyfill@10.1.0: {}
 

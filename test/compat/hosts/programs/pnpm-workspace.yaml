@@ -5,5 +5,5 @@ packages: []
 nodeLinker: hoisted
 
 # Next.js needs sharp only for images.
-ignoredOptionalDependencies:
-  - sharp
+overrides:
+  "sharp:optional": "-"
