@@ -1,18 +1,9 @@
-import { existsSync } from "node:fs";
 import { defaultServerConditions } from "vite";
 import { defineConfig, type Plugin, type TestUserConfig } from "vitest/config";
 import { boundImports } from "./scripts/bound-imports.ts";
-import { readJson } from "./scripts/commands.ts";
 import { keepExtraCertificatesForPackageManagers } from "./scripts/install.ts";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
-import {
-  type FileRecord,
-  NODE_ONLY,
-  PORTABLE,
-  recordOf,
-  SUITES,
-  type Suite,
-} from "./scripts/suites.ts";
+import { NODE_ONLY, PORTABLE, SUITES, type Suite } from "./scripts/suites.ts";
 import { TAGS, TEST_FOLDERS, testFiles } from "./scripts/test-tags.ts";
 import { editOf, removalsOf } from "./test/contract/client/failure-modes/removals.ts";
 import { MUTANTS } from "./test/simulation/mutants/all.ts";
@@ -35,24 +26,6 @@ const PAUSES = "./test/support/pauses.ts";
 const PLANTED = "test/system/test-runner/*.planted.ts";
 const isPlanted = process.env.CONCLAVE_PLANTED !== undefined;
 
-/**
- * Matches the name of every contract test except those that passed in the last quick or slow run.
- * That leaves the runs on etcd and on three members, and any test that the quick suite skipped.
- */
-function notPassedInQuickSuite(): RegExp {
-  const files: FileRecord[] = ["quick", "slow"]
-    .map(recordOf)
-    .filter(existsSync)
-    .flatMap((path) => readJson(path));
-  const tests = files
-    .filter(({ file }) => /^(test\/contract|examples)\//.test(file))
-    .flatMap((file) => file.tests);
-  const passed = new Set(tests.map(({ name }) => name));
-  for (const { name, state } of tests) if (state !== "passed") passed.delete(name);
-  const literals = [...passed].map(RegExp.escape);
-  return new RegExp(`^(?!(?:${literals.join("|")})$)`);
-}
-
 /** Paths or globs. */
 function filesOf(suite: Suite | undefined): string[] {
   if (isPlanted) return [PLANTED];
@@ -70,19 +43,11 @@ function optionsOf({ name, workers, isIsolated, isBrief, env }: Suite): TestUser
       ...(isIsolated ? [] : ["--min-semi-space-size=32", "--max-semi-space-size=32"]), // fewer garbage collections
       ...(isBrief ? ["--no-warnings"] : []), // tests provoke them, and still receive the events
     ],
-    reporters: [
-      isBrief ? "minimal" : "default",
-      [
-        "./scripts/test-summary.ts",
-        isPlanted ? {} : { record: recordOf(process.env.CONCLAVE_SUITE ?? name), isBrief },
-      ],
-    ],
+    reporters: [isBrief ? "minimal" : "default", ["./scripts/test-summary.ts", { isBrief }]],
     ...(env?.CONCLAVE_QUICK &&
       name !== PORTABLE.name && {
         globalSetup: [PAUSES, "./test/support/quick-servers.ts"],
       }),
-    ...(name === "contract" && { testNamePattern: notPassedInQuickSuite() }),
-    ...(name === "installed-etcd" && { testNamePattern: /etcd/ }),
   };
 }
 
@@ -141,7 +106,6 @@ export default defineConfig(({ mode }) => {
       // A simulation without a seed would draw a random one. Child processes inherit the variable.
       env: {
         CONCLAVE_DEFAULT_SEED: "1",
-        ...(mode === "full" && { CONCLAVE_FULL: "1" }),
         ...suite?.env,
       },
       globalSetup: mode === "simulation" ? [] : [PAUSES],

@@ -8,25 +8,30 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { TestError } from "vitest";
 import type { TestCase, TestModule, Vitest } from "vitest/node";
-import type { FileRecord } from "./suites.ts";
 
 const PROGRESS_FILES = 25;
 
+/** The file that `CONCLAVE_TEST_RECORD` names receives one of these for each test file. */
+export interface FileRecord {
+  readonly file: string;
+  /** Including imports. */
+  readonly seconds: number;
+  /** Of the worker and its child processes. */
+  readonly cpuSeconds: number;
+  readonly tests: readonly { name: string; state: string; ms: number }[];
+}
+
 interface SummaryOptions {
-  /** The file that receives the results and times of the run. */
-  readonly record?: string;
   /** Whether to show the progress, and count skips by reason. */
   readonly isBrief?: boolean;
 }
 
 export default class TestSummary {
-  #record: string | undefined;
   #namePattern: RegExp | undefined;
   #isBrief;
   #files = { all: 0, done: 0 };
 
-  constructor({ record, isBrief = false }: SummaryOptions) {
-    this.#record = record;
+  constructor({ isBrief = false }: SummaryOptions) {
     this.#isBrief = isBrief;
   }
 
@@ -46,9 +51,10 @@ export default class TestSummary {
   }
 
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly { message: string }[]) {
-    if (this.#record !== undefined) {
-      mkdirSync(dirname(this.#record), { recursive: true });
-      writeFileSync(this.#record, JSON.stringify(modules.map(fileRecordOf)));
+    const record = process.env.CONCLAVE_TEST_RECORD;
+    if (record !== undefined) {
+      mkdirSync(dirname(record), { recursive: true });
+      writeFileSync(record, JSON.stringify(modules.map(fileRecordOf)));
     }
     const count = { passed: 0, skipped: 0, unselected: 0 };
     const failures = unhandledErrors.map((error) => failureOf("outside of any test", error));
@@ -78,7 +84,7 @@ export default class TestSummary {
     if (failed > 0) process.exitCode = 1;
     const { passed, skipped, unselected } = count;
     if (unselected > 0) {
-      lines.push(`${unselected} tests were filtered out, or had passed in the quick suite`);
+      lines.push(`${unselected} tests were filtered out`);
     }
     // Printed at exit, so that the summary is the last line.
     process.once("exit", () => {

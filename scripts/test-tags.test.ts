@@ -3,7 +3,7 @@
 
 import { expect, test } from "vitest";
 import { SUITES } from "./suites.ts";
-import { NEEDS, TAGS, type TestFile, TOPICS, testFiles } from "./test-tags.ts";
+import { has, NEEDS, TAGS, type TestFile, TOPICS, testFiles } from "./test-tags.ts";
 
 const files = testFiles();
 
@@ -28,7 +28,8 @@ test("every test file has a topic", () => {
 test("every test file declares what it needs, and is in a suite", () => {
   const remedy = `start each of these files with one of:${choices(NEEDS)}`;
   const isPlaced = (file: TestFile) =>
-    file.tags.some((tag) => tag in NEEDS) && SUITES.some(({ selects }) => selects(file));
+    file.tags.some((tag) => tag in NEEDS) &&
+    (has(file, "needs/time") || SUITES.some(({ selects }) => selects(file)));
   expect(
     pathsOf((file) => !isPlaced(file)),
     remedy,

@@ -54,16 +54,16 @@ export const NEEDS = {
   "needs/idle-machine": "a machine on which nothing else runs (endurance)",
   "needs/valgrind": "Valgrind, and minutes of computation under it (instructions)",
   "needs/kubelet": "root and a kubelet (kubernetes)",
-  "needs/time": "more time than CI has for it (full)",
+  "needs/time": "more time than CI has for it (only with the setting full)",
 };
 
-/** Where else a file runs. */
+/** Where else a file runs, and the settings with which it runs again. */
 export const RUNS = {
   ci: "in CI instead of the system or heavy suite, because no change may break it (processes)",
-  slow: "in CI instead of `npm test`, because it takes long or imports all modules again (slow)",
-  "repeat/full": "again with all seeds, recordings and runtimes; see test/support/full.ts (full)",
-  "repeat/no-shortcuts": "again in CI, without the shortcuts of locks (no-shortcuts)",
-  "repeat/overload": "again at ten times its size (overload)",
+  slow: "in CI instead of `npm test`, because it takes long or imports all modules again (slow or contract)",
+  "repeat/full": "again with all seeds, recordings and runtimes; see test/support/full.ts",
+  "repeat/no-shortcuts": "again in CI, without the shortcuts of locks",
+  "repeat/overload": "again at ten times its size",
 };
 
 export const TAGS = { ...TOPICS, ...NEEDS, ...RUNS };
@@ -75,6 +75,10 @@ export interface TestFile {
   readonly path: string;
   readonly tags: readonly string[];
 }
+
+/** Whether a file has one of the tags. */
+export const has = (file: TestFile, ...tags: readonly Tag[]): boolean =>
+  tags.some((tag) => file.tags.includes(tag));
 
 export const TEST_FOLDERS = ["packages", "scripts", "examples", "test"];
 

@@ -1,4 +1,4 @@
-# Runs the release suites, one job for each. A log ends with its failed tests and the commands that repeat them.
+# Runs the group `release`, one job for each of its runs. A log ends with its failed tests and the commands that repeat them.
 name: Release suites
 
 on:
@@ -11,25 +11,25 @@ permissions:
 
 jobs:
   suite:
-    name: ${{ matrix.suite }}
+    name: ${{ matrix.tests }}
     runs-on: ubuntu-24.04
-    # The longest suite may take an hour, and the rest is for the installation.
+    # The longest run may take an hour, and the rest is for the installation.
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        # The suites that count or time need a machine to themselves, and each installs only its own programs.
-        suite:
-          - endurance
-          - instructions
-          - system
-          - heavy
-          - overload
-          - kubernetes
-          - macos
-          - installed-etcd
-          - no-shortcuts-full
-          - full
+        # The runs that count or time need a machine to themselves, and each installs only its own programs.
+        tests:
+          - --suite endurance
+          - --suite instructions
+          - --suite system
+          - --suite heavy
+          - --suite kubernetes
+          - --with overload
+          - --with macos
+          - --suite contract --with installed-etcd
+          - --with no-shortcuts --no-isolate test/contract/client/ test/simulation/client/ test/simulation/seeds test/simulation/smoke/seeds
+          - --with full
     # .ci/run installs Debian's packages. Some tests create network namespaces and mount file systems.
     container:
       image: node:26-bookworm
@@ -46,4 +46,4 @@ jobs:
         run: git config --global --add safe.directory '*'
       - name: Let tests run programs from /dev/shm, which Docker mounts with noexec
         run: mount -o remount,exec /dev/shm
-      - run: .ci/run ${{ matrix.suite }}
+      - run: .ci/run ${{ matrix.tests }}

@@ -22,7 +22,7 @@ export function runSimulations(
 /**
  * Defines a test of consecutive seeds. They run outside the test runner, whose modules run at half the speed.
  * @param chosen the seeds that always run. The others run only until the faults and states required of the whole range have been reached, so
- * a choice that has become outdated only makes the test slower. The full suite, `CONCLAVE_SEED` and `CONCLAVE_SEEDS` run the whole range.
+ * a choice that has become outdated only makes the test slower. `--with full`, `CONCLAVE_SEED` and `CONCLAVE_SEEDS` run the whole range.
  */
 export function testSeedRange(first: number, count: number, chosen: readonly number[]): void {
   const seeds = testSeeds(first, count);

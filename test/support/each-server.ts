@@ -1,7 +1,8 @@
-import { afterAll, beforeAll, beforeEach, describe } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, TestRunner } from "vitest";
+import { QUICK } from "../../scripts/suites.ts";
 import type { ServerKind } from "./member-process.ts";
 import { type ClusterOptions, ProcessCluster } from "./process-cluster.ts";
-import { isQuick } from "./quick.ts";
+import { isBesideQuick, isQuick } from "./quick.ts";
 import { quickServer } from "./quick-servers.ts";
 import { conclaveServer, etcdServer, missingOf, type Tool } from "./tools.ts";
 
@@ -35,6 +36,13 @@ export const serverKinds: readonly ServerKind[] = isQuick ? ["conclave"] : ["con
 const DEFAULT_SIZES = { conclave: [1, 3], etcd: [1] } as const;
 const START_TIMEOUT_MS = 60_000;
 
+/** Whether the quick suite runs the first size. It follows from the tags of the current file. */
+function isInQuickSuite(kind: ServerKind, { isLong, needs = [] }: EachServerOptions): boolean {
+  if (kind !== "conclave" || isLong || needs.length > 0) return false;
+  const { name, tags = [] } = TestRunner.getCurrentSuite().file;
+  return QUICK.selects({ path: name, tags });
+}
+
 /**
  * Runs a suite against each kind of server in each size. A server starts without keys and is shared by the suite's tests, so each test must
  * use its own key prefix. If a tool is missing, the suite is skipped and its title names the tool. The members' logs are printed when a test
@@ -50,7 +58,8 @@ export function describeEachServer(
   for (const kind of kinds) {
     const missing = missingOf([servers[kind], ...(options.needs ?? [])]);
     const sizes = options.sizes ?? DEFAULT_SIZES[kind];
-    for (const size of isQuick ? sizes.slice(0, 1) : sizes) {
+    const skipped = isBesideQuick && isInQuickSuite(kind, options) ? 1 : 0;
+    for (const size of isQuick ? sizes.slice(0, 1) : sizes.slice(skipped)) {
       const hasOwnServer = !isQuick || size > 1 || (options.hasOwnServer ?? flags.length > 0);
       const title = `${area}, against ${kind} with ${size === 1 ? "one member" : "three members"}`;
       describe.skipIf(missing !== "")(`${title}${missing}`, () => {

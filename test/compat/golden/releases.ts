@@ -16,7 +16,7 @@ import { loadSdk, type Sdk } from "./released-sdk.ts";
 import type { StoredData } from "./replayed-log.ts";
 import type { StoredKey } from "./sdk-keys.ts";
 
-/** The last release, and the first recording of each format of one kind. The full suite checks all recordings. */
+/** The last release, and the first recording of each format of one kind. `--with full` checks all recordings. */
 function checkedVersions(kind?: FormatKind): readonly string[] {
   return releaseIndex.recordings
     .filter((each) => isFullSuite || each === LAST_RELEASE || (kind && each.newFormats[kind]))

@@ -3,14 +3,18 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { root, run } from "../../../scripts/commands.ts";
+import { readJson, root, run } from "../../../scripts/commands.ts";
+
+const { scripts } = readJson(join(root, "package.json"));
 
 const AS_OLDER_NODE = `
   delete Map.prototype.getOrInsertComputed;
   Object.defineProperty(process.versions, "node", { value: "24.1.0" });`;
 
 test.each([
-  ["npm start", [join(root, "scripts/build.ts"), "--install", "server"]],
+  // Node 20 does not run TypeScript.
+  ["npm start", ["--no-strip-types", ...scripts.prestart.split(" ").slice(1)]],
+  ["npm test", ["--no-strip-types", ...scripts.test.split(" ").slice(1)]],
   ["the command", [join(root, "packages/server/dist/cli.js"), "version"]],
   ["the SDK", ["-e", 'require("conclave/client").createClient("127.0.0.1:1")']],
   ["startServer", ["-e", 'require("conclave/server").startServer()']],

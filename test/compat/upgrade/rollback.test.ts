@@ -59,7 +59,7 @@ describe.skipIf(missing !== "")(
       await using root = await signIn("root", urls);
       const { clusterIdentity } = await root.admin.status();
 
-      // Only the full suite has time for the second upgrade.
+      // Only a run `--with full` has time for the second upgrade.
       const phases = {
         upgraded: current,
         returned: previous,

@@ -7,7 +7,6 @@ import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
-import { isQuick } from "../../support/quick.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
@@ -186,45 +185,49 @@ describeEachServer(
       const limiter = client.limiter("api", { rate: 2, per: "1s" });
       await expect(limiter.take("a", { count: 3 })).rejects.toThrow("from 1 to 2 (the rate)");
     });
-
-    test.skipIf(isQuick)(
-      "processes whose clocks differ by hours, of which some are killed, never exceed the rate together, and never stop (runs in the contract suite)",
-      async () => {
-        const rate = 50;
-        const perMs = 1_000;
-        const [endpoint = ""] = server.deployment.endpoints;
-        const start = (wrongByMs: number) =>
-          new RunningCommand(process.execPath, [
-            program,
-            ...[endpoint, clients.namespace, rate, perMs, wrongByMs].map(String),
-          ]);
-        const processes = [0, 3_600_000, -7_200_000, 86_400_000].map(start);
-        const taken = () =>
-          processes
-            .map(({ stdout }) => stdout)
-            .join("")
-            .split("\n").length - 1;
-        const untilTaken = (count: number) =>
-          eventually(() => expect(taken()).toBeGreaterThan(count), 40_000);
-        try {
-          await Promise.all(processes.slice(0, 2).map((each) => each.waitForOutput(/\n/, 40_000)));
-          await untilTaken(taken() + rate);
-          for (const killed of processes.slice(0, 2)) killed.kill("SIGKILL");
-          processes.push(start(-60_000));
-          await untilTaken(taken() + 3 * rate);
-        } finally {
-          for (const each of processes) each.kill("SIGKILL");
-        }
-        const takes = processes
-          .flatMap(({ stdout }) => stdout.split("\n").slice(0, -1))
-          .map((line) => line.split(" ").map(Number) as [calledMs: number, returnedMs: number]);
-        // A process can be descheduled between a grant and its timestamp, so a window counts the calls that lie entirely within it.
-        const countFrom = (startMs: number) =>
-          takes.filter(([from, to]) => from >= startMs && to < startMs + perMs).length;
-        expect(Math.max(...takes.map(([from]) => countFrom(from)))).toBeLessThanOrEqual(rate);
-      },
-      120_000,
-    );
   },
   { sizes: [1] },
+);
+
+describeEachServer(
+  "a limiter",
+  (server) => {
+    const clients = clientsOf(server);
+
+    test("processes whose clocks differ by hours, of which some are killed, never exceed the rate together, and never stop", async () => {
+      const rate = 50;
+      const perMs = 1_000;
+      const [endpoint = ""] = server.deployment.endpoints;
+      const start = (wrongByMs: number) =>
+        new RunningCommand(process.execPath, [
+          program,
+          ...[endpoint, clients.namespace, rate, perMs, wrongByMs].map(String),
+        ]);
+      const processes = [0, 3_600_000, -7_200_000, 86_400_000].map(start);
+      const taken = () =>
+        processes
+          .map(({ stdout }) => stdout)
+          .join("")
+          .split("\n").length - 1;
+      const untilTaken = (count: number) =>
+        eventually(() => expect(taken()).toBeGreaterThan(count), 40_000);
+      try {
+        await Promise.all(processes.slice(0, 2).map((each) => each.waitForOutput(/\n/, 40_000)));
+        await untilTaken(taken() + rate);
+        for (const killed of processes.slice(0, 2)) killed.kill("SIGKILL");
+        processes.push(start(-60_000));
+        await untilTaken(taken() + 3 * rate);
+      } finally {
+        for (const each of processes) each.kill("SIGKILL");
+      }
+      const takes = processes
+        .flatMap(({ stdout }) => stdout.split("\n").slice(0, -1))
+        .map((line) => line.split(" ").map(Number) as [calledMs: number, returnedMs: number]);
+      // A process can be descheduled between a grant and its timestamp, so a window counts the calls that lie entirely within it.
+      const countFrom = (startMs: number) =>
+        takes.filter(([from, to]) => from >= startMs && to < startMs + perMs).length;
+      expect(Math.max(...takes.map(([from]) => countFrom(from)))).toBeLessThanOrEqual(rate);
+    }, 120_000);
+  },
+  { sizes: [1], isLong: true },
 );

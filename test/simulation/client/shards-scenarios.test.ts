@@ -24,7 +24,7 @@ const LOOP_MS = 300_000;
 const TARGET_SEED = 1;
 /** The recorded moves are the mean of these. */
 const RECORDED_SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
-/** CI compares the moves of this scenario, and the full suite those of all. */
+/** CI compares the moves of this scenario, and `--with full` those of all. */
 const RECORDED_SAMPLE = "a deploy of busy pods, 5 s per pod, without surge";
 
 interface Scenario {

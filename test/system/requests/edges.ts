@@ -27,7 +27,7 @@ export const TEXTS: readonly string[] = [
   ...LENGTHS.map((length) => "a".repeat(length)),
 ];
 
-/** For the head of a request. No protocol takes one of 64 KiB, so CI leaves those to the full suite. */
+/** For the head of a request. No protocol takes one of 64 KiB, so CI leaves those to `--with full`. */
 export const HEAD_TEXTS: readonly string[] = TEXTS.filter(
   ({ length }) => isFullSuite || length < 64 * 1024,
 );
