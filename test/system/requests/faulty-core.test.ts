@@ -1,3 +1,6 @@
+// @module-tag http
+// @module-tag needs/processes
+
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ProcessCluster } from "../../support/process-cluster.ts";
