@@ -7,7 +7,7 @@ import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
 import * as wire from "../src/index.ts";
 import { encodeByReflection, randomMessage } from "../testing/random-message.ts";
-import { reflection } from "./generate.mjs";
+import { reflection } from "./generate.ts";
 
 const { DecodeError, NESTING_DEPTH_MAX, PutRequest, RangeResponse, TxnRequest } = wire;
 

@@ -14,7 +14,7 @@ import {
   randomMessage,
   toOurs,
 } from "../testing/random-message.ts";
-import { reflection } from "./generate.mjs";
+import { reflection } from "./generate.ts";
 
 const SEED = 20_261_121;
 const INSTANCES = 60;

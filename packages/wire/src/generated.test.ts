@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { type Root, Service, Type } from "protobufjs";
 import { describe, expect, test } from "vitest";
-import { generatedFiles, reflection } from "../codegen/generate.mjs";
+import { generatedFiles, reflection } from "../codegen/generate.ts";
 import * as wire from "./index.ts";
 
 const directory = new URL("./generated/", import.meta.url);
@@ -17,7 +17,7 @@ describe("generated code", () => {
     const generated = generatedFiles();
     expect([...checkedIn.keys()].sort()).toEqual([...generated.keys()].sort());
     for (const [name, text] of generated) {
-      expect(checkedIn.get(name) === text, `${name} is stale: run pnpm generate`).toBe(true);
+      expect(checkedIn.get(name) === text, `${name} is stale: run npm run generate`).toBe(true);
     }
   });
 

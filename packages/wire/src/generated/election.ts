@@ -1,4 +1,4 @@
-// Generated from v3electionpb/election.proto by codegen/generate.mjs: change that and run `pnpm generate`.
+// Generated from v3electionpb/election.proto by codegen/generate.ts: change that and run `npm run generate`.
 
 import { type Encodable, isEncoded, type MessageCodec, messageCodec, type ServiceDescriptor } from "../codec/message-codec.ts";
 import { EMPTY_BYTES, type Reader } from "../codec/reader.ts";

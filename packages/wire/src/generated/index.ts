@@ -1,4 +1,4 @@
-// Generated from all protos by codegen/generate.mjs: change that and run `pnpm generate`.
+// Generated from all protos by codegen/generate.ts: change that and run `npm run generate`.
 
 export {
   KeyValue,

@@ -1,4 +1,4 @@
-// Generated from leasepb/lease.proto by codegen/generate.mjs: change that and run `pnpm generate`.
+// Generated from leasepb/lease.proto by codegen/generate.ts: change that and run `npm run generate`.
 
 import { type MessageCodec, messageCodec } from "../codec/message-codec.ts";
 import { type Reader } from "../codec/reader.ts";

@@ -1,4 +1,4 @@
-// Generated from conclavepb/limits.proto by codegen/generate.mjs: change that and run `pnpm generate`.
+// Generated from conclavepb/limits.proto by codegen/generate.ts: change that and run `npm run generate`.
 
 import { type MessageCodec, messageCodec, type ServiceDescriptor } from "../codec/message-codec.ts";
 import { type Reader } from "../codec/reader.ts";

@@ -1,4 +1,4 @@
-// Generated from all protos by codegen/generate.mjs: change those and run `pnpm generate`.
+// Generated from all protos by codegen/generate.ts: change those and run `npm run generate`.
 
 import type { EnumSchema, MessageSchema } from "../json/schema.ts";
 

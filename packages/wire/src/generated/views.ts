@@ -1,4 +1,4 @@
-// Generated from etcdserverpb/rpc.proto by codegen/generate.mjs: change that and run `pnpm generate`.
+// Generated from etcdserverpb/rpc.proto by codegen/generate.ts: change that and run `npm run generate`.
 
 import { bytesBetween, Reader, withItem } from "../codec/reader.ts";
 import type { Compare, CompareResult, CompareTarget, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, SortOrder, SortTarget, TxnRequest } from "./rpc.ts";

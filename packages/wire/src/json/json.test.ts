@@ -5,7 +5,7 @@ import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import type { Type } from "protobufjs";
 import { describe, expect, test } from "vitest";
-import { reflection } from "../../codegen/generate.mjs";
+import { reflection } from "../../codegen/generate.ts";
 import {
   decodeByReflection,
   encodeByReflection,

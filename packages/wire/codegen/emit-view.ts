@@ -1,6 +1,6 @@
 // The TypeScript of views: decoded messages whose `bytes` fields are offsets into the input. Creating a Uint8Array costs more than reading
 // all other fields of a request, so a view creates one only on access.
-import { emitReadLoop, fieldSetOf, KINDS, othersOfOneof, typeOf, zeroOf } from "./emit-message.mjs";
+import { emitReadLoop, fieldSetOf, KINDS, othersOfOneof, typeOf, zeroOf } from "./emit-message.ts";
 
 /** The requests that write keys, and all messages inside them. */
 const VIEWED = new Set([

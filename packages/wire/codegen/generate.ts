@@ -1,12 +1,12 @@
-// Generates packages/wire/src/generated from proto/. Run `pnpm generate` after changing a proto or the generator. A test fails if the
+// Generates packages/wire/src/generated from proto/. Run `npm run generate` after changing a proto or the generator. A test fails if the
 // checked-in files are out of date.
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { emitFile, emitIndex, header } from "./emit-file.mjs";
-import { emitSchema } from "./emit-schema.mjs";
-import { emitViews } from "./emit-view.mjs";
-import { loadProtos, modelOf } from "./model.mjs";
+import { emitFile, emitIndex, header } from "./emit-file.ts";
+import { emitSchema } from "./emit-schema.ts";
+import { emitViews } from "./emit-view.ts";
+import { loadProtos, modelOf } from "./model.ts";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const PROTO_DIRECTORY = join(here, "../../../proto");

@@ -1,5 +1,5 @@
 // The TypeScript file of one proto: imports, enums, messages, services.
-import { docComment, emitMessage } from "./emit-message.mjs";
+import { docComment, emitMessage } from "./emit-message.ts";
 
 /** The runtime names that generated code may import, by module: [name, is type-only]. */
 const RUNTIME = {
@@ -58,7 +58,7 @@ export function emitIndex(files) {
 }
 
 export function header(source) {
-  return `// Generated from ${source} by codegen/generate.mjs: change that and run \`pnpm generate\`.\n\n`;
+  return `// Generated from ${source} by codegen/generate.ts: change that and run \`npm run generate\`.\n\n`;
 }
 
 function runtimeImports(code) {

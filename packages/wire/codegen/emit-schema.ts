@@ -4,7 +4,7 @@ export function emitSchema(files) {
   const messages = files.flatMap((file) => file.messages);
   const enums = files.flatMap((file) => file.enums);
   return (
-    `// Generated from all protos by codegen/generate.mjs: change those and run \`pnpm generate\`.\n\n` +
+    `// Generated from all protos by codegen/generate.ts: change those and run \`npm run generate\`.\n\n` +
     `import type { EnumSchema, MessageSchema } from "../json/schema.ts";\n\n` +
     `export const messageSchemas: Readonly<Record<string, MessageSchema>> = {\n` +
     `${messages.map(emitMessage).join("")}};\n\n` +

@@ -1,4 +1,4 @@
-// Measures decoding and encoding of the most frequent messages: `node packages/wire/bench/codec.mjs`.
+// Measures decoding and encoding of the most frequent messages: `node packages/wire/bench/codec.ts`.
 // The sources are bundled first, so that the shipped code is measured.
 import { join } from "node:path";
 import { build } from "vite";
