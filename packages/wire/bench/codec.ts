@@ -1,31 +1,18 @@
-// Measures decoding and encoding of the most frequent messages: `node packages/wire/bench/codec.ts`.
-// The sources are bundled first, so that the shipped code is measured.
-import { join } from "node:path";
-import { build } from "vite";
+// Measures the codecs of the most frequent messages: `node packages/wire/bench/codec.ts`.
+import {
+  KeyValue,
+  type MessageCodec,
+  PutRequest,
+  PutResponse,
+  RangeRequest,
+  RangeResponse,
+  TxnRequest,
+  Writer,
+} from "../src/index.ts";
 
 const WARM_UP_ROUNDS = 3;
 const ROUNDS = 7;
 const CALLS_PER_ROUND = 300_000;
-
-async function loadWire() {
-  const result = await build({
-    configFile: false,
-    logLevel: "error",
-    resolve: { conditions: ["conclave-source"] },
-    ssr: { noExternal: true, resolve: { conditions: ["conclave-source"] } },
-    build: {
-      ssr: join(import.meta.dirname, "../src/index.ts"),
-      target: "node26",
-      write: false,
-      rollupOptions: { preserveEntrySignatures: "strict" },
-    },
-  });
-  const code = result.output[0].code;
-  return import(`data:text/javascript;base64,${Buffer.from(code).toString("base64")}`);
-}
-
-const wire = await loadWire();
-const { PutRequest, PutResponse, RangeRequest, RangeResponse, KeyValue, TxnRequest, Writer } = wire;
 
 const key = Buffer.alloc(16, "k");
 const value = Buffer.alloc(256, "v");
@@ -47,7 +34,7 @@ const txn = TxnRequest.encode({
 });
 const writer = new Writer(Buffer.alloc(4096));
 
-function intoWriter(codec, message) {
+function intoWriter<Init>(codec: MessageCodec<unknown, Init>, message: Init) {
   writer.reset();
   return codec.encodeTo(writer, message);
 }
@@ -65,7 +52,7 @@ const cases = {
     RangeResponse.encode({ header, kvs: [storedPair], count: 1 }),
 };
 
-function nanosecondsPerCall(run) {
+function nanosecondsPerCall(run: () => unknown) {
   const started = process.hrtime.bigint();
   for (let call = 0; call < CALLS_PER_ROUND; call += 1) run();
   return Number(process.hrtime.bigint() - started) / CALLS_PER_ROUND;
@@ -76,6 +63,6 @@ for (let round = 0; round < WARM_UP_ROUNDS; round += 1) {
 }
 for (const [name, run] of Object.entries(cases)) {
   const times = Array.from({ length: ROUNDS }, () => nanosecondsPerCall(run)).sort((a, b) => a - b);
-  const median = times[ROUNDS >> 1].toFixed(0).padStart(6);
-  console.log(`${name.padEnd(42)} ${median} ns, best ${times[0].toFixed(0)} ns`);
+  const median = times[ROUNDS >> 1]!.toFixed(0).padStart(6);
+  console.log(`${name.padEnd(42)} ${median} ns, best ${times[0]!.toFixed(0)} ns`);
 }

@@ -1,8 +1,12 @@
 // The TypeScript file of one proto: imports, enums, messages, services.
-import { docComment, emitMessage } from "./emit-message.ts";
 
-/** The runtime names that generated code may import, by module: [name, is type-only]. */
-const RUNTIME = {
+import { docComment, emitMessage } from "./emit-message.ts";
+import type { Enum, ProtoFile, Service } from "./model.ts";
+
+type ImportedName = readonly [name: string, isType: boolean];
+
+/** The runtime names that generated code may import, by module. */
+const RUNTIME: Readonly<Record<string, readonly ImportedName[]>> = {
   "../codec/message-codec.ts": [
     ["Encodable", true],
     ["isEncoded", false],
@@ -28,7 +32,7 @@ const RUNTIME = {
   ],
 };
 
-export function emitFile(file, allFiles) {
+export function emitFile(file: ProtoFile, allFiles: readonly ProtoFile[]) {
   const body = [
     ...file.enums.map(emitEnum),
     ...file.messages.map(emitMessage),
@@ -40,8 +44,8 @@ export function emitFile(file, allFiles) {
 }
 
 /** Re-exports the public names. The size, write and read functions stay internal. */
-export function emitIndex(files) {
-  const names = new Set();
+export function emitIndex(files: readonly ProtoFile[]) {
+  const names = new Set<string>();
   const exports = files.map((file) => {
     const declared = [
       ...file.messages.flatMap((message) => [message.name, `type ${message.name}Init`]),
@@ -57,11 +61,11 @@ export function emitIndex(files) {
   return `${header("all protos")}${exports.join("\n\n")}\n`;
 }
 
-export function header(source) {
+export function header(source: string) {
   return `// Generated from ${source} by codegen/generate.ts: change that and run \`npm run generate\`.\n\n`;
 }
 
-function runtimeImports(code) {
+function runtimeImports(code: string) {
   return Object.entries(RUNTIME).flatMap(([module, names]) => {
     const used = names.filter(([name]) => isUsed(name, code));
     return used.length === 0 ? [] : [importOf(module, used)];
@@ -69,17 +73,19 @@ function runtimeImports(code) {
 }
 
 /** Imports for the messages of other protos that this file embeds. */
-function siblingImports(file, allFiles, code) {
+function siblingImports(file: ProtoFile, allFiles: readonly ProtoFile[], code: string) {
   return allFiles
     .filter((other) => other !== file)
     .flatMap((other) => {
       const names = [
-        ...other.messages.flatMap(({ name }) => [
+        ...other.messages.flatMap(({ name }): ImportedName[] => [
           [name, !isUsedAsValue(name, code)],
           [`${name}Init`, true],
-          ...["new", "create", "size", "write", "read"].map((verb) => [`${verb}${name}`, false]),
+          ...["new", "create", "size", "write", "read"].map(
+            (verb): ImportedName => [`${verb}${name}`, false],
+          ),
         ]),
-        ...other.enums.map(({ name }) => [name, true]),
+        ...other.enums.map(({ name }): ImportedName => [name, true]),
       ];
       const used = names.filter(([name]) => isUsed(name, code));
       return used.length === 0 ? [] : [importOf(`./${other.module}.ts`, used)];
@@ -87,16 +93,18 @@ function siblingImports(file, allFiles, code) {
 }
 
 /** Names in comments and quotes are not uses. */
-const withoutProse = (body) => body.replace(/\/\*\*[\s\S]*?\*\//g, "").replace(/"[^"]*"/g, '""');
-const isUsed = (name, code) => new RegExp(`(?<![\\w.])${name}\\b(?!:)`).test(code);
-const isUsedAsValue = (name, code) => new RegExp(`(?<![\\w.])${name}\\.decode`).test(code);
+const withoutProse = (body: string) =>
+  body.replace(/\/\*\*[\s\S]*?\*\//g, "").replace(/"[^"]*"/g, '""');
+const isUsed = (name: string, code: string) => new RegExp(`(?<![\\w.])${name}\\b(?!:)`).test(code);
+const isUsedAsValue = (name: string, code: string) =>
+  new RegExp(`(?<![\\w.])${name}\\.decode`).test(code);
 
-function importOf(module, names) {
+function importOf(module: string, names: readonly ImportedName[]) {
   const list = names.map(([name, isType]) => (isType ? `type ${name}` : name));
   return `import { ${list.join(", ")} } from "${module}";`;
 }
 
-function emitEnum({ name, comment, values }) {
+function emitEnum({ name, comment, values }: Enum) {
   const members = values.map(([key, value]) => `  ${key}: ${value},\n`).join("");
   return (
     `${docComment(comment)}export const ${name} = {\n${members}} as const;\n` +
@@ -105,7 +113,7 @@ function emitEnum({ name, comment, values }) {
   );
 }
 
-function emitService({ name, comment, methods }) {
+function emitService({ name, comment, methods }: Service) {
   const entries = methods.map(
     (method) =>
       `${docComment(method.comment, "  ")}  ${method.name}: {\n    path: "${method.path}",\n` +

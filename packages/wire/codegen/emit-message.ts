@@ -1,7 +1,18 @@
 // The TypeScript of one message: its types, its two encoding passes, its reader and its codec.
+import type { Field, Message, ScalarKind } from "./model.ts";
 
-/** The TypeScript type and runtime functions of each field kind. */
-export const KINDS = {
+/** The TypeScript type and the runtime functions of a kind of field. */
+interface Scalar {
+  readonly type: string;
+  readonly zero: string;
+  readonly wireType: number;
+  readonly read: string;
+  readonly isSet: (value: string) => string;
+  readonly size: (value: string) => string;
+  readonly write: string;
+}
+
+const KINDS: Readonly<Record<ScalarKind, Scalar>> = {
   bytes: {
     type: "Uint8Array",
     zero: "EMPTY_BYTES",
@@ -38,7 +49,7 @@ export const KINDS = {
   uint64Bigint: bigint("uint64Bigint", "sizeOfUint64Bigint"),
 };
 
-function number(read, size, write) {
+function number(read: string, size: string, write: string): Scalar {
   return {
     type: "number",
     zero: "0",
@@ -50,7 +61,7 @@ function number(read, size, write) {
   };
 }
 
-function bigint(readAndWrite, size) {
+function bigint(readAndWrite: string, size: string): Scalar {
   return {
     type: "bigint",
     zero: "0n",
@@ -62,7 +73,12 @@ function bigint(readAndWrite, size) {
   };
 }
 
-export function emitMessage(message) {
+export function scalarOf({ name, kind }: Pick<Field, "name" | "kind">): Scalar {
+  if (kind === "message") throw new Error(`${name} is not a scalar`);
+  return KINDS[kind];
+}
+
+export function emitMessage(message: Message) {
   return [
     emitInterface(message),
     emitInit(message),
@@ -75,38 +91,39 @@ export function emitMessage(message) {
   ].join("\n\n");
 }
 
-export function docComment(comment, indent = "") {
-  if (comment === null || comment === undefined) return "";
+export function docComment(comment: string | null, indent = "") {
+  if (comment === null) return "";
   const lines = comment.split("\n");
   if (lines.length === 1) return `${indent}/** ${lines[0]} */\n`;
   return `${indent}/**\n${lines.map((line) => `${indent} * ${line}`.trimEnd()).join("\n")}\n${indent} */\n`;
 }
 
-const isNullable = (field) => !field.repeated && (field.kind === "message" || field.oneof !== null);
-const elementType = (field) => field.type ?? KINDS[field.kind].type;
-export const zeroOf = (field) =>
-  field.repeated ? "[]" : isNullable(field) ? "null" : KINDS[field.kind].zero;
+const isNullable = (field: Field) =>
+  !field.repeated && (field.kind === "message" || field.oneof !== null);
+const elementType = (field: Field) => field.type ?? scalarOf(field).type;
+export const zeroOf = (field: Field) =>
+  field.repeated ? "[]" : isNullable(field) ? "null" : scalarOf(field).zero;
 
-export function typeOf(field) {
+export function typeOf(field: Field) {
   const element = elementType(field);
   if (field.repeated) return `${element}[]`;
   return isNullable(field) ? `${element} | null` : element;
 }
 
-function emitInterface(message) {
+function emitInterface(message: Message) {
   const fields = message.fields.map(
     (field) => `${docComment(fieldComment(field), "  ")}  ${field.name}: ${typeOf(field)};\n`,
   );
   return block(`${docComment(message.comment)}export interface ${message.name}`, fields);
 }
 
-function fieldComment(field) {
+function fieldComment(field: Field) {
   if (field.oneof === null) return field.comment;
   const member = `One of \`${field.oneof}\`.`;
   return field.comment === null ? member : `${field.comment}\n${member}`;
 }
 
-function emitInit(message) {
+function emitInit(message: Message) {
   const fields = message.fields.map((field) => {
     const plain = field.kind === "message" ? `${field.type}Init` : elementType(field);
     const element = field.encodable ? `Encodable<${plain}>` : plain;
@@ -118,13 +135,13 @@ function emitInit(message) {
   return block(`${doc}export interface ${message.name}Init`, fields);
 }
 
-function emitNew(message) {
+function emitNew(message: Message) {
   const fields = message.fields.map((field) => `${field.name}: ${zeroOf(field)}`);
   const literal = fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
   return `export function new${message.name}(): ${message.name} {\n  return ${literal};\n}`;
 }
 
-function emitCreate(message) {
+function emitCreate(message: Message) {
   const { name, fields } = message;
   if (fields.length === 0) {
     return `export function create${name}(_init: ${name}Init): ${name} {\n  return {};\n}`;
@@ -136,12 +153,12 @@ function emitCreate(message) {
   );
 }
 
-function createdField(field) {
+function createdField(field: Field) {
   const value = `init.${field.name}`;
   if (field.kind !== "message") {
     return field.repeated ? `${value}?.slice() ?? []` : `${value} ?? ${zeroOf(field)}`;
   }
-  const create = (element) =>
+  const create = (element: string) =>
     field.encodable
       ? `isEncoded(${element}) ? ${field.type}.decode(${element}) : create${field.type}(${element})`
       : `create${field.type}(${element})`;
@@ -150,19 +167,19 @@ function createdField(field) {
 }
 
 /** The condition under which a field is encoded. proto3 omits defaults, except in a oneof. */
-function presence(field, value) {
+function presence(field: Field, value: string) {
   if (isNullable(field)) return `${value} != null`;
-  const { isSet } = KINDS[field.kind];
+  const { isSet } = scalarOf(field);
   if (field.kind === "bool") return `${value} === true`;
   return `${value} !== undefined && ${isSet(value)}`;
 }
 
-const tagOf = (field, wireType) => (field.number * 8 + wireType) >>> 0;
-const isPacked = (field) => field.repeated && KINDS[field.kind]?.wireType === 0;
-const writtenTag = (field) =>
-  tagOf(field, field.kind === "message" || isPacked(field) ? 2 : KINDS[field.kind].wireType);
+const tagOf = (field: Field, wireType: number) => (field.number * 8 + wireType) >>> 0;
+const wireTypeOf = (field: Field) => (field.kind === "message" ? 2 : scalarOf(field).wireType);
+const isPacked = (field: Field) => field.repeated && wireTypeOf(field) === 0;
+const writtenTag = (field: Field) => tagOf(field, isPacked(field) ? 2 : wireTypeOf(field));
 
-function emitSize(message) {
+function emitSize(message: Message) {
   const { name, fields } = message;
   if (fields.length === 0) {
     return `export function size${name}(_writer: Writer, _message: ${name}Init): number {\n  return 0;\n}`;
@@ -180,7 +197,7 @@ function emitSize(message) {
   );
 }
 
-function sizeOfField(field) {
+function sizeOfField(field: Field) {
   const value = field.name;
   const tagSize = varintSize(writtenTag(field));
   const declare = `  const ${value} = message.${field.name};\n`;
@@ -188,7 +205,7 @@ function sizeOfField(field) {
     return (
       `${declare}  if (${value} !== undefined && ${value}.length > 0) {\n` +
       `    const slot = writer.openSize();\n    let content = 0;\n` +
-      `    for (const each of ${value}) content += ${KINDS[field.kind].size("each")};\n` +
+      `    for (const each of ${value}) content += ${scalarOf(field).size("each")};\n` +
       `    size += ${tagSize} + writer.closeSize(slot, content);\n  }\n`
     );
   }
@@ -201,11 +218,11 @@ function sizeOfField(field) {
   return `${declare}  if (${presence(field, value)}) {\n${sizeOfElement(field, value, tagSize, "    ")}  }\n`;
 }
 
-function sizeOfElement(field, value, tagSize, indent) {
+function sizeOfElement(field: Field, value: string, tagSize: number, indent: string) {
   if (field.kind !== "message") {
-    return `${indent}size += ${tagSize} + ${KINDS[field.kind].size(value)};\n`;
+    return `${indent}size += ${tagSize} + ${scalarOf(field).size(value)};\n`;
   }
-  const inner = (deeper) =>
+  const inner = (deeper: string) =>
     `${deeper}const slot = writer.openSize();\n` +
     `${deeper}size += ${tagSize} + writer.closeSize(slot, size${field.type}(writer, ${value}));\n`;
   if (!field.encodable) return inner(indent);
@@ -216,13 +233,13 @@ function sizeOfElement(field, value, tagSize, indent) {
   );
 }
 
-function varintSize(value) {
+function varintSize(value: number) {
   let size = 1;
   for (let rest = value; rest > 0x7f; rest >>>= 7) size += 1;
   return size;
 }
 
-function emitWrite(message) {
+function emitWrite(message: Message) {
   const { name, fields } = message;
   if (fields.length === 0) {
     return `export function write${name}(_writer: Writer, _message: ${name}Init): void {}`;
@@ -231,14 +248,14 @@ function emitWrite(message) {
   return block(`export function write${name}(writer: Writer, message: ${name}Init): void`, body);
 }
 
-function writeField(field) {
+function writeField(field: Field) {
   const value = field.name;
   const declare = `  const ${value} = message.${field.name};\n`;
   if (isPacked(field)) {
     return (
       `${declare}  if (${value} !== undefined && ${value}.length > 0) {\n` +
       `    ${writeTag(field)}\n    writer.nextSize();\n` +
-      `    for (const each of ${value}) writer.${KINDS[field.kind].write}(each);\n  }\n`
+      `    for (const each of ${value}) writer.${scalarOf(field).write}(each);\n  }\n`
     );
   }
   if (field.repeated) {
@@ -250,12 +267,12 @@ function writeField(field) {
   return `${declare}  if (${presence(field, value)}) {\n${writeElement(field, value, "    ")}  }\n`;
 }
 
-function writeElement(field, value, indent) {
+function writeElement(field: Field, value: string, indent: string) {
   const tag = `${indent}${writeTag(field)}\n`;
   if (field.kind !== "message") {
-    return `${tag}${indent}writer.${KINDS[field.kind].write}(${value});\n`;
+    return `${tag}${indent}writer.${scalarOf(field).write}(${value});\n`;
   }
-  const inner = (deeper) =>
+  const inner = (deeper: string) =>
     `${deeper}writer.nextSize();\n${deeper}write${field.type}(writer, ${value});\n`;
   if (!field.encodable) return tag + inner(indent);
   return (
@@ -265,12 +282,12 @@ function writeElement(field, value, indent) {
   );
 }
 
-function writeTag(field) {
+function writeTag(field: Field) {
   const tag = writtenTag(field);
   return tag < 0x80 ? `writer.byte(${tag});` : `writer.varint32(${tag});`;
 }
 
-function emitRead(message) {
+function emitRead(message: Message) {
   const { name } = message;
   const head = `export function read${name}(reader: Reader, message: ${name} = new${name}()): ${name}`;
   const loop = emitReadLoop(message, (field) => readLines(message, field));
@@ -278,13 +295,16 @@ function emitRead(message) {
 }
 
 /** The constant that {@link emitReadLoop} needs. */
-export function fieldSetOf({ name, fields }) {
+export function fieldSetOf({ name, fields }: Message) {
   const numbers = fields.map((field) => field.number).join(", ");
   return `const FIELDS_OF_${screaming(name)}: ReadonlySet<number> = new Set([${numbers}]);`;
 }
 
 /** The loop over the fields of a message. `linesOf` gives the statements that read one value of a field. */
-export function emitReadLoop({ name, fields }, linesOf) {
+export function emitReadLoop(
+  { name, fields }: Message,
+  linesOf: (field: Field) => readonly string[],
+) {
   const skip = `reader.skip(tag, FIELDS_OF_${screaming(name)});\n`;
   const cases = fields.map((field) => readCases(field, linesOf(field))).join("");
   const step =
@@ -292,11 +312,11 @@ export function emitReadLoop({ name, fields }, linesOf) {
   return `  while (reader.position < reader.end) {\n    const tag = reader.tag();\n    ${step}  }\n`;
 }
 
-function readCases(field, lines) {
+function readCases(field: Field, lines: readonly string[]) {
   const pad = "        ";
-  const closed = (tag, body) =>
+  const closed = (tag: number, body: readonly string[]) =>
     `      case ${tag}: {\n${body.map((line) => `${pad}${line}\n`).join("")}${pad}break;\n      }\n`;
-  const single = closed(tagOf(field, KINDS[field.kind]?.wireType ?? 2), lines);
+  const single = closed(tagOf(field, wireTypeOf(field)), lines);
   if (!isPacked(field)) return single;
   return (
     single +
@@ -308,7 +328,7 @@ function readCases(field, lines) {
   );
 }
 
-function readLines(message, field) {
+function readLines(message: Message, field: Field) {
   const target = `message.${field.name}`;
   const clears = othersOfOneof(message, field).map(({ name }) => `message.${name} = null;`);
   if (field.kind === "message") {
@@ -317,17 +337,17 @@ function readLines(message, field) {
       : `${target} = read${field.type}(reader, ${target} ?? new${field.type}());`;
     return ["const outerEnd = reader.enter();", read, "reader.leave(outerEnd);", ...clears];
   }
-  const value = `reader.${KINDS[field.kind].read}()`;
+  const value = `reader.${scalarOf(field).read}()`;
   return field.repeated ? [`${target}.push(${value});`] : [`${target} = ${value};`, ...clears];
 }
 
 /** The fields that are cleared when this one is set. */
-export function othersOfOneof({ fields }, field) {
+export function othersOfOneof({ fields }: Message, field: Field) {
   if (field.oneof === null) return [];
   return fields.filter((other) => other.oneof === field.oneof && other !== field);
 }
 
-function emitCodec({ name, fullName }) {
+function emitCodec({ name, fullName }: Message) {
   return (
     `export const ${name}: MessageCodec<${name}, ${name}Init> = /* @__PURE__ */ messageCodec({\n` +
     `  typeName: "${fullName}",\n  create: create${name},\n  size: size${name},\n` +
@@ -335,9 +355,9 @@ function emitCodec({ name, fullName }) {
   );
 }
 
-const screaming = (name) => name.replace(/([a-z])([A-Z])/g, "$1_$2").toUpperCase();
+const screaming = (name: string) => name.replace(/([a-z])([A-Z])/g, "$1_$2").toUpperCase();
 
-function block(head, body) {
+function block(head: string, body: string | string[]) {
   const text = Array.isArray(body) ? body.join("") : body;
   return text === "" ? `${head} {}` : `${head} {\n${text}}`;
 }

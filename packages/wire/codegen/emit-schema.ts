@@ -1,6 +1,7 @@
 // The protos as data, from which the JSON mapping and the description of the HTTP API are built.
+import type { Enum, Field, Message, ProtoFile } from "./model.ts";
 
-export function emitSchema(files) {
+export function emitSchema(files: readonly ProtoFile[]) {
   const messages = files.flatMap((file) => file.messages);
   const enums = files.flatMap((file) => file.enums);
   return (
@@ -16,7 +17,7 @@ export function emitSchema(files) {
 /** Every response would have this field, and strict JSON parsers reject one that etcd lacks. */
 const NOT_IN_JSON = "etcdserverpb.ResponseHeader.cluster_identity";
 
-function emitMessage({ name, fullName, comment, fields }) {
+function emitMessage({ name, fullName, comment, fields }: Message) {
   const lines = fields
     .filter(({ protoName }) => `${fullName}.${protoName}` !== NOT_IN_JSON)
     .map((field) => `      ${JSON.stringify(schemaOf(field))},\n`)
@@ -27,7 +28,7 @@ function emitMessage({ name, fullName, comment, fields }) {
 }
 
 /** Omits properties that are false or absent. */
-function schemaOf({ protoName, number, kind, type, repeated, oneof, comment }) {
+function schemaOf({ protoName, number, kind, type, repeated, oneof, comment }: Field) {
   return {
     name: protoName,
     number,
@@ -39,6 +40,6 @@ function schemaOf({ protoName, number, kind, type, repeated, oneof, comment }) {
   };
 }
 
-function emitEnum({ name, fullName, values }) {
+function emitEnum({ name, fullName, values }: Enum) {
   return `  ${name}: { fullName: "${fullName}", values: ${JSON.stringify(Object.fromEntries(values))} },\n`;
 }

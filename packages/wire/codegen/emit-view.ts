@@ -1,6 +1,15 @@
 // The TypeScript of views: decoded messages whose `bytes` fields are offsets into the input. Creating a Uint8Array costs more than reading
 // all other fields of a request, so a view creates one only on access.
-import { emitReadLoop, fieldSetOf, KINDS, othersOfOneof, typeOf, zeroOf } from "./emit-message.ts";
+
+import {
+  emitReadLoop,
+  fieldSetOf,
+  othersOfOneof,
+  scalarOf,
+  typeOf,
+  zeroOf,
+} from "./emit-message.ts";
+import type { Field, Message, ProtoFile } from "./model.ts";
 
 /** The requests that write keys, and all messages inside them. */
 const VIEWED = new Set([
@@ -12,7 +21,7 @@ const VIEWED = new Set([
   "TxnRequest",
 ]);
 
-export function emitViews(file) {
+export function emitViews(file: ProtoFile) {
   const messages = file.messages.filter(({ name }) => VIEWED.has(name));
   const enums = messages.flatMap(({ fields }) => fields.filter(({ kind }) => kind === "enum"));
   const types = [...VIEWED, ...new Set(enums.map(({ type }) => type))].sort();
@@ -23,7 +32,7 @@ export function emitViews(file) {
   ].join("\n\n");
 }
 
-function emitView(message) {
+function emitView(message: Message) {
   const { name, fields } = message;
   const view = `${name}View`;
   const loop = emitReadLoop(message, (field) => readLines(message, field));
@@ -48,7 +57,7 @@ ${loop.replace(/^(?=.)/gm, "  ")}    return this;
 }
 
 /** A `bytes` member of a oneof is absent if it ends at offset 0, which is impossible for a field because its tag precedes it. */
-function declarationOf(field) {
+function declarationOf(field: Field) {
   const { name, kind, repeated } = field;
   if (repeated && kind !== "message") throw new Error(`${name}: a view repeats messages only`);
   if (kind === "bytes") return `  ${name}Start = 0;\n  ${name}End = 0;\n`;
@@ -56,7 +65,7 @@ function declarationOf(field) {
   return `  ${name}: ${typeOf(viewed)} = ${zeroOf(field)};\n`;
 }
 
-function getterOf(field) {
+function getterOf(field: Field) {
   const { name, kind, oneof } = field;
   if (kind !== "bytes") return "";
   const absent = oneof === null ? "" : `this.${name}End === 0 ? null : `;
@@ -64,19 +73,19 @@ function getterOf(field) {
   return `\n  get ${name}(): ${typeOf(field)} {\n    return ${absent}${bytes};\n  }\n`;
 }
 
-function readLines(message, field) {
+function readLines(message: Message, field: Field) {
   const clears = othersOfOneof(message, field).flatMap(({ name, kind }) =>
     kind === "bytes" ? [`this.${name}Start = 0;`, `this.${name}End = 0;`] : `this.${name} = null;`,
   );
   return [...assignmentOf(field), ...clears];
 }
 
-function assignmentOf({ name, kind, type, repeated }) {
+function assignmentOf({ name, kind, type, repeated }: Field) {
   const target = `this.${name}`;
   if (kind === "bytes") {
     return [`${target}Start = reader.passBytes();`, `${target}End = reader.position;`];
   }
-  if (kind !== "message") return [`${target} = reader.${KINDS[kind].read}();`];
+  if (kind !== "message") return [`${target} = reader.${scalarOf({ name, kind }).read}();`];
   const fresh = `new ${type}View(this.source)`;
   const read = repeated
     ? `${target} = withItem(${target}, ${fresh}.read(reader));`

@@ -1,16 +1,14 @@
 // Generates packages/wire/src/generated from proto/. Run `npm run generate` after changing a proto or the generator. A test fails if the
 // checked-in files are out of date.
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { emitFile, emitIndex, header } from "./emit-file.ts";
 import { emitSchema } from "./emit-schema.ts";
 import { emitViews } from "./emit-view.ts";
 import { loadProtos, modelOf } from "./model.ts";
 
-const here = dirname(fileURLToPath(import.meta.url));
-const PROTO_DIRECTORY = join(here, "../../../proto");
-const OUTPUT_DIRECTORY = join(here, "../src/generated");
+const PROTO_DIRECTORY = join(import.meta.dirname, "../../../proto");
+const OUTPUT_DIRECTORY = join(import.meta.dirname, "../src/generated");
 
 /** Each proto is listed after its imports. */
 const PROTOS = [
@@ -29,11 +27,11 @@ export function reflection() {
   return loadProtos(PROTO_DIRECTORY, PROTOS);
 }
 
-/** @returns {Map<string, string>} the content of each output file, by name. */
-export function generatedFiles() {
+/** @returns the content of each output file, by name. */
+export function generatedFiles(): Map<string, string> {
   const files = modelOf(reflection(), PROTO_DIRECTORY, PROTOS);
-  const texts = files.map((file) => [`${file.module}.ts`, emitFile(file, files)]);
-  const rpc = files.find(({ module }) => module === "rpc");
+  const texts = files.map((file) => [`${file.module}.ts`, emitFile(file, files)] as const);
+  const rpc = files.find(({ module }) => module === "rpc")!;
   return new Map([
     ...texts,
     ["views.ts", `${header(rpc.proto)}${emitViews(rpc)}\n`],

@@ -38,24 +38,66 @@ const { camelCase } = protobuf.util;
 
 const SCALARS = new Set(["bytes", "string", "bool", "uint32", "int64", "uint64"]);
 
-/**
- * @typedef {{ name: string, protoName: string, number: number, kind: "message" | "enum" | "bytes" |
- *   "string" | "bool" | "uint32" | "int64Number" | "int64Bound" | "uint64Number" | "int64Bigint" |
- *   "uint64Bigint", type: string | null, repeated: boolean, oneof: string | null,
- *   encodable: boolean, comment: string | null }} Field
- *   `type` is the TypeScript name of a message or enum. A oneof has at most one member set.
- * @typedef {{ name: string, fullName: string, comment: string | null, fields: Field[],
- *   oneofs: { name: string, members: string[] }[] }} Message
- * @typedef {{ name: string, fullName: string, comment: string | null, values: [string, number][] }} Enum
- * @typedef {{ name: string, fullName: string, comment: string | null, methods: { name: string,
- *   path: string, request: string, response: string, requestStream: boolean,
- *   responseStream: boolean, comment: string | null }[] }} Service
- * @typedef {{ proto: string, module: string, messages: Message[], enums: Enum[],
- *   services: Service[] }} File
- */
+export type ScalarKind =
+  | "enum"
+  | "bytes"
+  | "string"
+  | "bool"
+  | "uint32"
+  | "int64Bound"
+  | `${"int64" | "uint64"}${"Number" | "Bigint"}`;
+
+interface Declaration {
+  readonly name: string;
+  readonly comment: string | null;
+}
+
+export interface Field extends Declaration {
+  readonly protoName: string;
+  readonly number: number;
+  readonly kind: ScalarKind | "message";
+  /** The TypeScript name of a message or enum. */
+  readonly type: string | null;
+  readonly repeated: boolean;
+  /** A oneof has at most one member set. */
+  readonly oneof: string | null;
+  readonly encodable: boolean;
+}
+
+export interface Message extends Declaration {
+  readonly fullName: string;
+  readonly fields: readonly Field[];
+  readonly oneofs: readonly { name: string; members: readonly string[] }[];
+}
+
+export interface Enum extends Declaration {
+  readonly fullName: string;
+  readonly values: readonly [string, number][];
+}
+
+interface Method extends Declaration {
+  readonly path: string;
+  readonly request: string;
+  readonly response: string;
+  readonly requestStream: boolean;
+  readonly responseStream: boolean;
+}
+
+export interface Service extends Declaration {
+  readonly fullName: string;
+  readonly methods: readonly Method[];
+}
+
+export interface ProtoFile {
+  readonly proto: string;
+  readonly module: string;
+  readonly messages: readonly Message[];
+  readonly enums: readonly Enum[];
+  readonly services: readonly Service[];
+}
 
 /** Loads all protos, keeping their field names unchanged. */
-export function loadProtos(protoDirectory, protos) {
+export function loadProtos(protoDirectory: string, protos: readonly string[]) {
   const root = new protobuf.Root();
   root.resolvePath = (origin, target) => (origin === "" ? target : join(protoDirectory, target));
   const paths = protos.map((proto) => join(protoDirectory, proto));
@@ -64,13 +106,17 @@ export function loadProtos(protoDirectory, protos) {
   return root;
 }
 
-/** @returns {File[]} one for each proto, in the order given. */
-export function modelOf(root, protoDirectory, protos) {
+/** @returns one for each proto, in the order given. */
+export function modelOf(
+  root: protobuf.Root,
+  protoDirectory: string,
+  protos: readonly string[],
+): ProtoFile[] {
   return protos.map((proto) => {
     const path = join(protoDirectory, proto);
-    const messages = [];
-    const enums = [];
-    const services = [];
+    const messages: Message[] = [];
+    const enums: Enum[] = [];
+    const services: Service[] = [];
     forEachReflection(root, (object) => {
       if (object.filename !== path) return;
       if (object instanceof protobuf.Type) messages.push(messageOf(object));
@@ -82,16 +128,20 @@ export function modelOf(root, protoDirectory, protos) {
 }
 
 /** `grpc/health/v1/health.proto` becomes `health`, in a flat directory. */
-function moduleOf(proto) {
-  return proto.split("/").at(-1).replace(".proto", "");
+function moduleOf(proto: string) {
+  return proto.split("/").at(-1)!.replace(".proto", "");
 }
 
-function forEachReflection(object, visit) {
+function forEachReflection(
+  object: protobuf.ReflectionObject,
+  visit: (object: protobuf.ReflectionObject) => void,
+) {
   visit(object);
-  for (const nested of object.nestedArray ?? []) forEachReflection(nested, visit);
+  if (!(object instanceof protobuf.Namespace)) return;
+  for (const nested of object.nestedArray) forEachReflection(nested, visit);
 }
 
-function messageOf(type) {
+function messageOf(type: protobuf.Type): Message {
   if (type.parent instanceof protobuf.Type) {
     throw new Error(`${type.fullName}: nested messages are not supported`);
   }
@@ -107,7 +157,7 @@ function messageOf(type) {
   };
 }
 
-function fieldOf(field) {
+function fieldOf(field: protobuf.Field): Field {
   if (field.map) throw new Error(`${field.fullName}: map fields are not supported`);
   const resolved = field.resolvedType;
   return {
@@ -123,19 +173,19 @@ function fieldOf(field) {
   };
 }
 
-function kindOf(field) {
+function kindOf(field: protobuf.Field): Field["kind"] {
   if (field.resolvedType instanceof protobuf.Type) return "message";
   if (field.resolvedType instanceof protobuf.Enum) return "enum";
   if (!SCALARS.has(field.type))
     throw new Error(`${field.fullName}: type ${field.type} is not supported`);
-  if (field.type !== "int64" && field.type !== "uint64") return field.type;
+  if (field.type !== "int64" && field.type !== "uint64") return field.type as ScalarKind;
   const isCount = field.options?.jstype === "JS_NUMBER";
   if (!BOUNDS.has(field.fullName)) return `${field.type}${isCount ? "Number" : "Bigint"}`;
   if (!isCount || field.type !== "int64") throw new Error(`${field.fullName} cannot be a bound`);
   return "int64Bound";
 }
 
-function enumOf(type) {
+function enumOf(type: protobuf.Enum): Enum {
   return {
     name: nameOf(type),
     fullName: type.fullName.slice(1),
@@ -144,7 +194,7 @@ function enumOf(type) {
   };
 }
 
-function serviceOf(service) {
+function serviceOf(service: protobuf.Service): Service {
   const fullName = service.fullName.slice(1);
   return {
     name: service.name,
@@ -153,8 +203,8 @@ function serviceOf(service) {
     methods: service.methodsArray.map((method) => ({
       name: method.name,
       path: `/${fullName}/${method.name}`,
-      request: nameOf(method.resolvedRequestType),
-      response: nameOf(method.resolvedResponseType),
+      request: nameOf(method.resolvedRequestType!),
+      response: nameOf(method.resolvedResponseType!),
       requestStream: method.requestStream === true,
       responseStream: method.responseStream === true,
       comment: method.comment,
@@ -163,6 +213,6 @@ function serviceOf(service) {
 }
 
 /** A nested enum keeps its name, except that `Type` is prefixed with the name of its message. */
-function nameOf(type) {
-  return type.name === "Type" ? `${type.parent.name}Type` : type.name;
+function nameOf(type: protobuf.ReflectionObject) {
+  return type.name === "Type" ? `${type.parent?.name}Type` : type.name;
 }
