@@ -13,9 +13,7 @@ export function keptInputs(): ReadonlyMap<string, readonly Uint8Array[]> {
   for (const line of readFileSync(CORPUS, "utf8").split("\n")) {
     const [target = "", hex] = line.split("\t");
     if (hex === undefined) continue;
-    const inputs = kept.get(target) ?? [];
-    inputs.push(Buffer.from(hex, "hex"));
-    kept.set(target, inputs);
+    kept.getOrInsert(target, []).push(Buffer.from(hex, "hex"));
   }
   return kept;
 }

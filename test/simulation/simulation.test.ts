@@ -2,7 +2,7 @@
 // @module-tag tooling
 // @module-tag needs/cpu
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { testSeed } from "@conclave/base/testing";
@@ -22,15 +22,11 @@ describe("a simulated cluster", { timeout: TIMEOUT_MS }, () => {
 
   test("the same seed with an empty fault script injects no faults", async () => {
     const seed = testSeed(3);
-    const directory = mkdtempSync(join(tmpdir(), "conclave-script-"));
-    try {
-      const script = join(directory, "calm");
-      writeFileSync(script, `seed ${seed}\n`);
-      const { code, stdout } = await runSimulations(["--script", script]);
-      expect(code, stdout).toBe(0);
-      expect(stdout).toMatch(new RegExp(`seed ${seed} kept every promise\n1 seeds, 0 faults,`));
-    } finally {
-      rmSync(directory, { recursive: true, force: true });
-    }
+    using directory = mkdtempDisposableSync(join(tmpdir(), "conclave-script-"));
+    const script = join(directory.path, "calm");
+    writeFileSync(script, `seed ${seed}\n`);
+    const { code, stdout } = await runSimulations(["--script", script]);
+    expect(code, stdout).toBe(0);
+    expect(stdout).toMatch(new RegExp(`seed ${seed} kept every promise\n1 seeds, 0 faults,`));
   });
 });

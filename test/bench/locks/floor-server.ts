@@ -57,9 +57,8 @@ function onRequest(socket: Socket, line: string): void {
   if (log === "") setImmediate(flush);
   log += line;
   const [id = "", verb, name = ""] = line.split(" ");
-  const queue = queues.get(name) ?? [];
+  const queue = queues.getOrInsertComputed(name, () => []);
   if (verb === "acquire") {
-    queues.set(name, queue);
     if (queue.push({ socket, id }) === 1) respond(socket, id);
     return;
   }

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "../../support/free-ports.ts";
@@ -12,10 +12,9 @@ export async function startOther(
   keep: Keep,
   commandFor: (port: number, directory: string) => readonly string[],
 ): Promise<Servers> {
-  const directory = await mkdtemp(join(tmpdir(), "bench-"));
-  keep({ [Symbol.asyncDispose]: () => rm(directory, { recursive: true, force: true }) });
+  const directory = keep(await mkdtempDisposable(join(tmpdir(), "bench-")));
   const [port = 0] = await freePorts(1);
-  const [program = "", ...args] = commandFor(port, directory);
+  const [program = "", ...args] = commandFor(port, directory.path);
   const server = keep(new RunningCommand(program, args));
   const kill = (): void => server.kill("SIGKILL");
   process.once("exit", kill);

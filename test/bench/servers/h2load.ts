@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ProcessCluster } from "../../support/process-cluster.ts";
@@ -47,22 +47,18 @@ export async function runH2load(
   settings: H2loadSettings,
 ): Promise<H2loadReport> {
   const { endpoints } = deployment;
-  const directory = await mkdtemp(join(tmpdir(), "bench-h2load-"));
-  try {
-    const body = join(directory, "body");
-    const { message } = settings;
-    await writeFile(body, typeof message === "string" ? message : withPrefix(message));
-    const before = serverCpuMicros(deployment);
-    const runs = endpoints.map((endpoint) => runAt(endpoint, endpoints.length, body, settings));
-    const report = sumOf(await Promise.all(runs));
-    const cost = {
-      serverCpuMicros: serverCpuMicros(deployment) - before,
-      residentMiB: residentMiB(deployment),
-    };
-    return { ...report, ...cost };
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  await using directory = await mkdtempDisposable(join(tmpdir(), "bench-h2load-"));
+  const body = join(directory.path, "body");
+  const { message } = settings;
+  await writeFile(body, typeof message === "string" ? message : withPrefix(message));
+  const before = serverCpuMicros(deployment);
+  const runs = endpoints.map((endpoint) => runAt(endpoint, endpoints.length, body, settings));
+  const report = sumOf(await Promise.all(runs));
+  const cost = {
+    serverCpuMicros: serverCpuMicros(deployment) - before,
+    residentMiB: residentMiB(deployment),
+  };
+  return { ...report, ...cost };
 }
 
 async function runAt(

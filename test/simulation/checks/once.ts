@@ -13,8 +13,7 @@ interface Change {
 export function checkOnce(calls: Calls, changes: readonly Change[]): void {
   const revisions = new Map<string | null, number[]>();
   for (const { value, revision } of changes) {
-    if (value !== null && calls.has(value))
-      revisions.set(value, [...(revisions.get(value) ?? []), revision]);
+    if (value !== null && calls.has(value)) revisions.getOrInsert(value, []).push(revision);
   }
   for (const [value, outcome] of calls) {
     const found = revisions.get(value) ?? [];

@@ -4,7 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { Mutant } from "./mutant.ts";
@@ -47,23 +47,19 @@ export function runsWithoutDefenses(): EditedRun[] {
 type Outcome = "noticed" | "not noticed" | "could not be run";
 
 async function run({ file, variable, value }: EditedRun): Promise<Outcome> {
-  const scratch = mkdtempSync(join(tmpdir(), "conclave-without-"));
-  try {
-    const outputFile = join(scratch, "results.json");
-    const args = ["run", file, "--reporter=json", "--bail=1"];
-    const tests = spawn("node_modules/.bin/vitest", [...args, `--outputFile=${outputFile}`], {
-      stdio: "ignore",
-      env: { ...process.env, [variable]: value },
-    });
-    await once(tests, "exit");
-    const { testResults }: Results = JSON.parse(readFileSync(outputFile, "utf8"));
-    const statuses = testResults.flatMap((file) => file.assertionResults).map((one) => one.status);
-    // If no test ran, something else failed, such as a removal that no longer matches the code.
-    if (statuses.includes("failed")) return "noticed";
-    return statuses.includes("passed") ? "not noticed" : "could not be run";
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "conclave-without-"));
+  const outputFile = join(scratch.path, "results.json");
+  const args = ["run", file, "--reporter=json", "--bail=1"];
+  const tests = spawn("node_modules/.bin/vitest", [...args, `--outputFile=${outputFile}`], {
+    stdio: "ignore",
+    env: { ...process.env, [variable]: value },
+  });
+  await once(tests, "exit");
+  const { testResults }: Results = JSON.parse(readFileSync(outputFile, "utf8"));
+  const statuses = testResults.flatMap((file) => file.assertionResults).map((one) => one.status);
+  // If no test ran, something else failed, such as a removal that no longer matches the code.
+  if (statuses.includes("failed")) return "noticed";
+  return statuses.includes("passed") ? "not noticed" : "could not be run";
 }
 
 /** Prints the edits that their test does not detect. */

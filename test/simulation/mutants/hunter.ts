@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bundleHunt } from "./bundle.ts";
@@ -32,30 +32,26 @@ export async function huntAll(
   options: HuntOptions,
   onVerdict: (verdict: Verdict) => void,
 ): Promise<readonly Verdict[]> {
-  const directory = mkdtempSync(join(tmpdir(), "conclave-mutants-"));
-  try {
-    const shipped = join(directory, "shipped.mjs");
-    await bundleHunt(options.root, [], shipped);
-    const waiting = [...mutants];
-    const verdicts: Verdict[] = [];
-    const worker = async (): Promise<void> => {
-      for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift()) {
-        const startedMs = performance.now();
-        const verdict = await hunt(mutant, options, directory, shipped).catch(
-          ({ message: reason }: Error): Verdict => {
-            const elapsedMs = performance.now() - startedMs;
-            return { mutant, outcome: "unfinished", seeds: 0, reason, elapsedMs };
-          },
-        );
-        verdicts.push(verdict);
-        onVerdict(verdict);
-      }
-    };
-    await Promise.all([worker(), worker()]);
-    return verdicts;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), "conclave-mutants-"));
+  const shipped = join(directory.path, "shipped.mjs");
+  await bundleHunt(options.root, [], shipped);
+  const waiting = [...mutants];
+  const verdicts: Verdict[] = [];
+  const worker = async (): Promise<void> => {
+    for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift()) {
+      const startedMs = performance.now();
+      const verdict = await hunt(mutant, options, directory.path, shipped).catch(
+        ({ message: reason }: Error): Verdict => {
+          const elapsedMs = performance.now() - startedMs;
+          return { mutant, outcome: "unfinished", seeds: 0, reason, elapsedMs };
+        },
+      );
+      verdicts.push(verdict);
+      onVerdict(verdict);
+    }
+  };
+  await Promise.all([worker(), worker()]);
+  return verdicts;
 }
 
 async function hunt(

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ProcessCluster } from "../../../support/process-cluster.ts";
@@ -81,19 +81,15 @@ async function putsSoFar({ endpoints }: ProcessCluster): Promise<number> {
 
 /** How long `etcdctl` takes for a snapshot, its own `fsync` included. */
 async function saveMsOf({ endpoints }: ProcessCluster, niceness: number): Promise<number> {
-  const directory = await mkdtemp(join(tmpdir(), "bench-backup-"));
-  try {
-    const args = ["--endpoints", endpoints[0]!, "snapshot", "save", join(directory, "saved.db")];
-    const env = { ...process.env, ETCDCTL_API: "3" };
-    const startedMs = performance.now();
-    const saved = await runCommand("nice", ["-n", `${niceness}`, etcdctl.path, ...args], {
-      env,
-      timeoutMs: SAVE_TIMEOUT_MS,
-    });
-    const tookMs = performance.now() - startedMs;
-    if (saved.code !== 0) throw new Error(`etcdctl snapshot save: ${saved.stderr}`);
-    return tookMs;
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  await using directory = await mkdtempDisposable(join(tmpdir(), "bench-backup-"));
+  const args = ["--endpoints", endpoints[0]!, "snapshot", "save", join(directory.path, "saved.db")];
+  const env = { ...process.env, ETCDCTL_API: "3" };
+  const startedMs = performance.now();
+  const saved = await runCommand("nice", ["-n", `${niceness}`, etcdctl.path, ...args], {
+    env,
+    timeoutMs: SAVE_TIMEOUT_MS,
+  });
+  const tookMs = performance.now() - startedMs;
+  if (saved.code !== 0) throw new Error(`etcdctl snapshot save: ${saved.stderr}`);
+  return tookMs;
 }
