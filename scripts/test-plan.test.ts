@@ -22,6 +22,7 @@ test.each([
   ["--suite system", "system", []],
   ["--with full", undefined, [DISK]],
   ["--with=full test/system", undefined, ["test/system"]],
+  [`--with installed-etcd ${UNIT}`, undefined, ["--testNamePattern=etcd", UNIT]],
   ["--suite simulation --with full", "simulation", [DISK]],
   ["--with macos", "node-only", [UNIT]],
 ])("npm test -- %s selects its tests", (given, name, expected) => {

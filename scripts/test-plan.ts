@@ -34,12 +34,9 @@ export function planOf(given: readonly string[], files: readonly TestFile[]): Te
   if (setting !== undefined && !args.some((argument) => filesAt(argument, files).length > 0)) {
     args.push(...files.filter(setting.concerns).map(({ path }) => path));
   }
-  const needsMore = args.some((argument) => needsMoreThanNode(argument, files));
-  return {
-    suite: suite ?? (needsMore ? undefined : NODE_ONLY),
-    setting,
-    args: [...(setting?.args ?? []), ...args],
-  };
+  const isNodeOnly = !args.some((argument) => needsMoreThanNode(argument, files));
+  const implied = setting === undefined && isNodeOnly ? NODE_ONLY : setting?.suite;
+  return { suite: suite ?? implied, setting, args: [...(setting?.args ?? []), ...args] };
 }
 
 function chosen<T extends { readonly name: string }>(

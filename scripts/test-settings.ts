@@ -1,12 +1,14 @@
 /** The settings with which any test can run: `npm test -- --with SETTING`. See test/README.md. */
 
-import type { Suite } from "./suites.ts";
+import { NODE_ONLY, type Suite } from "./suites.ts";
 import { has, type TestFile } from "./test-tags.ts";
 
 /** Its `env` adds to that of a suite, and its `etcd` and `minutesMax` replace the suite's. */
 export interface Setting extends Pick<Suite, "name" | "env" | "etcd" | "minutesMax"> {
   /** The files that run, unless the command names files, folders or topics. */
   readonly concerns: (file: TestFile) => boolean;
+  /** Applies unless the command names a suite. Default: none. */
+  readonly suite?: Suite;
   /** Arguments for Vitest. */
   readonly args?: readonly string[];
   /** A program that starts Vitest. */
@@ -39,6 +41,7 @@ export const SETTINGS: readonly Setting[] = [
   {
     name: "macos",
     concerns: (file) => has(file, "needs/node"),
+    suite: NODE_ONLY,
     launcher: "test/support/platforms/macos-tests.sh",
     minutesMax: 15,
   },
