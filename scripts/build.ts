@@ -28,6 +28,9 @@ const SOURCES = [
   ...["scripts", "tsconfig.json", "pnpm-lock.yaml"],
 ];
 
+/** In a metafile, a module that a plugin made starts with the plugin's namespace. */
+const PLUGIN_MODULE = /^[a-z-]{2,}:/;
+
 /**
  * `conclave-node`. On Windows, npm starts the program that an executable's first line names, and
  * `conclave` names `sh`: see program-start.ts.
@@ -154,6 +157,7 @@ function takeBundledFiles(dist: string): string[] {
   return Object.values(outputs)
     .flatMap(({ inputs }) => Object.entries(inputs))
     .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
+    .filter(([file]) => !PLUGIN_MODULE.test(file))
     .map(([file]) => resolve(dist, "..", file));
 }
 
