@@ -3,7 +3,7 @@
  * `node scripts/build.mjs [--install] [--types] [client] [server] [testing]`: builds the named packages, or all published ones, if their
  * sources have changed. --install installs dependencies first, and --types also generates declarations.
  */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { CommandFailed, main, readJson, root, run } from "./commands.mjs";
@@ -124,7 +124,7 @@ async function bundle(name, hasTypes, fingerprint) {
  */
 async function finish(name, dist) {
   const bundled = takeBundledFiles(dist);
-  const files = readdirSync(dist).filter((file) => !file.endsWith(".map"));
+  const files = readdirSync(dist).filter((file) => /\.c?[jt]s$/.test(file));
   for (const file of files) {
     const text = readFileSync(join(dist, file), "utf8").replace(
       /\/\/# sourceMappingURL=\S+\s*$/,
@@ -144,16 +144,17 @@ async function finish(name, dist) {
 }
 
 /**
- * Reads and removes esbuild's metafile.
+ * Reads and removes esbuild's metafiles.
  * @param {string} dist
  * @returns {string[]} the absolute paths of the files whose code is in the build
  */
 function takeBundledFiles(dist) {
-  const path = join(dist, "metafile-esm.json");
-  /** @type {import("esbuild").Metafile} */
-  const { outputs } = readJson(path);
-  rmSync(path);
-  return Object.values(outputs)
+  const paths = globSync("**/metafile-esm.json", { cwd: dist }).map((file) => join(dist, file));
+  /** @type {import("esbuild").Metafile[]} */
+  const metafiles = paths.map(readJson);
+  for (const path of paths) rmSync(path);
+  return metafiles
+    .flatMap(({ outputs }) => Object.values(outputs))
     .flatMap(({ inputs }) => Object.entries(inputs))
     .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
     .map(([file]) => resolve(dist, "..", file));

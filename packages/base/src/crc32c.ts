@@ -7,7 +7,7 @@ const WORD_BYTES = 4;
 const IS_LITTLE_ENDIAN = new Uint8Array(Int32Array.of(1).buffer)[0] === 1;
 
 /** `TABLES[n * 256 + byte]` is the contribution of a byte that is followed by n more bytes. */
-const TABLES = makeTables();
+const TABLES = /* @__PURE__ */ makeTables();
 
 function makeTables(): Int32Array {
   const tables = new Int32Array(SLICES * 256);

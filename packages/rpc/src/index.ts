@@ -33,6 +33,7 @@ export { GOODBYE } from "./http2/peer-exit.ts";
 export { type Route, routeText } from "./http2/route.ts";
 export { type AtTurnEnd, clockTurn, eventLoopTurn } from "./http2/turn.ts";
 export { type MemoryNetwork, memoryChannel, memoryDial, memoryLinks } from "./in-memory.ts";
+export { onDemand } from "./on-demand.ts";
 export {
   callDirectly,
   type DirectCall,

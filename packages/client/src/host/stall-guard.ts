@@ -1,5 +1,5 @@
-import v8 from "node:v8";
 import { Heap, systemClock } from "@conclave/base";
+import { onDemand } from "@conclave/rpc";
 
 /** Checks a deadline, and returns when to check again, in ms of the system's monotonic clock. */
 type DeadlineCheck = () => number;
@@ -39,7 +39,7 @@ function runDueChecks(): void {
 
 function startHook(): () => void {
   try {
-    return v8.promiseHooks.onBefore(runDueChecks) as () => void;
+    return onDemand.v8.promiseHooks.onBefore(runDueChecks) as () => void;
   } catch {
     return () => {}; // Bun and Deno do not implement it.
   }

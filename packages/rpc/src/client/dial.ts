@@ -5,9 +5,10 @@ import {
   type OnReadOpts,
   type Socket,
 } from "node:net";
-import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
+import type { ConnectionOptions, TLSSocket } from "node:tls";
 import { type ByteLink, SocketLink } from "../http2/link.ts";
 import { announceClose } from "../http2/peer-exit.ts";
+import { onDemand } from "../on-demand.ts";
 import { verifyingName } from "../tls/server-name.ts";
 import { systemResolve } from "./names.ts";
 import { bufferToKeep } from "./small-buffers.ts";
@@ -210,11 +211,11 @@ function openTls({ address, resolved }: Target, tls: TlsClientOptions, reads: Re
     ...reads,
     ALPNProtocols: IS_WORKERD ? undefined : ["h2"],
   };
-  if (address.kind === "unix") return connectTls({ ...options, path: address.path });
+  if (address.kind === "unix") return onDemand.tls.connect({ ...options, path: address.path });
   const { host, port } = address;
   // SNI does not permit IP addresses (RFC 6066 3).
   const servername = options.servername ?? (isIP(host) ? "" : host);
-  return connectTls({ ...options, host, port, servername, lookup: lookupOf(resolved) });
+  return onDemand.tls.connect({ ...options, host, port, servername, lookup: lookupOf(resolved) });
 }
 
 function lookupOf(resolved: Target["resolved"]): LookupFunction | undefined {

@@ -1,5 +1,6 @@
-import dns, { type LookupAddress } from "node:dns";
+import type { LookupAddress } from "node:dns";
 import type { Clock, Timer } from "@conclave/base";
+import { onDemand } from "../on-demand.ts";
 
 /** Time between two lookups of a name while no connection fails. ms */
 const REFRESH_MS = 30_000;
@@ -24,9 +25,11 @@ export function systemResolve(host: string): Promise<LookupAddress[]> {
       // The hint is the one that `net.connect` uses.
       const options = {
         all: true,
-        hints: process.platform === "win32" ? 0 : dns.ADDRCONFIG,
+        hints: process.platform === "win32" ? 0 : onDemand.dns.ADDRCONFIG,
       } as const;
-      dns.lookup(host, options, (error, found) => (error ? reject(error) : resolve(found)));
+      onDemand.dns.lookup(host, options, (error, found) =>
+        error ? reject(error) : resolve(found),
+      );
     }).finally(() => lookups.delete(host));
   lookups.set(host, lookup);
   return lookup;

@@ -1,6 +1,8 @@
 /** The one reader of PEM text, for members, the SDK and the command line. */
-import { X509Certificate } from "node:crypto";
+
+import type { X509Certificate } from "node:crypto";
 import { decodeText } from "@conclave/base";
+import { onDemand } from "../on-demand.ts";
 
 export interface PemBlock {
   /** Such as "CERTIFICATE". */
@@ -62,7 +64,7 @@ function blockOf(part: string, refuse: (problem: string) => never): PemBlock {
     refuse(`is ${label}; convert it to certificates, for example with openssl pkcs7 -print_certs`);
   }
   try {
-    return { label, text, certificate: new X509Certificate(text) };
+    return { label, text, certificate: new onDemand.crypto.X509Certificate(text) };
   } catch {
     return refuse("is a damaged certificate; replace or remove it");
   }

@@ -1,5 +1,5 @@
-import { createHmac, randomBytes } from "node:crypto";
 import type { ByteString } from "@conclave/base";
+import { onDemand } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { EtcdFailure } from "../errors/etcd-failure.ts";
 import { type Bcrypt, BcryptThread } from "./bcrypt-thread.ts";
@@ -10,7 +10,7 @@ export const PASSWORD_BYTES_MAX = 72;
 /** Users whose verified password is cached. Count. */
 const VERIFIED_MAX = 10_000;
 
-export const newPassword = (): string => randomBytes(18).toString("base64url");
+export const newPassword = (): string => onDemand.crypto.randomBytes(18).toString("base64url");
 
 /** Records that a password matched a hash. */
 interface VerifiedPassword {
@@ -26,7 +26,7 @@ interface VerifiedPassword {
  */
 export class Passwords {
   readonly #cost: number;
-  readonly #key = randomBytes(32);
+  readonly #key = onDemand.crypto.randomBytes(32);
   readonly #verified = new BoundedMap<ByteString, VerifiedPassword>(VERIFIED_MAX);
   readonly #comparing = new Map<string, Promise<boolean>>();
   readonly #bcrypt: Bcrypt;
@@ -47,7 +47,10 @@ export class Passwords {
 
   /** Whether the password matches the user's hash. Rejects with EtcdFailure if too many requests are waiting. */
   matches(user: ByteString, password: string, hash: string): true | Promise<boolean> {
-    const digest = createHmac("sha256", this.#key).update(password).digest("base64");
+    const digest = onDemand.crypto
+      .createHmac("sha256", this.#key)
+      .update(password)
+      .digest("base64");
     const verified = this.#verified.get(user);
     if (verified?.digest === digest && verified.hash === hash) return true;
     const comparisonKey = digest + hash;

@@ -1,5 +1,5 @@
-import { createHash } from "node:crypto";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { onDemand } from "@conclave/rpc";
 import type { ClusterIdentity } from "@conclave/state-machine";
 import { type BackupOrigin, identityIn, originIn } from "./backup-origin.ts";
 import { type BackupReader, recordsOf } from "./backup-reader.ts";
@@ -110,7 +110,7 @@ export class SnapshotFile implements BackupContent, Disposable {
   }
 
   #digest(): string {
-    const hash = createHash("sha256");
+    const hash = onDemand.crypto.createHash("sha256");
     for (let at = 0; at < this.sizeBytes; at += WINDOW_BYTES) {
       hash.update(this.#read(at, Math.min(WINDOW_BYTES, this.sizeBytes - at)));
     }

@@ -1,10 +1,5 @@
-import {
-  createPrivateKey,
-  createPublicKey,
-  type KeyObject,
-  type X509Certificate,
-} from "node:crypto";
-import { type PemBlock, pemBlocksOf } from "@conclave/rpc";
+import type { KeyObject, X509Certificate } from "node:crypto";
+import { onDemand, type PemBlock, pemBlocksOf } from "@conclave/rpc";
 import { trustAnchorsOf } from "./trust-anchors.ts";
 
 /** The certificates, keys and revocation lists in a file. */
@@ -41,7 +36,7 @@ export class PemFile {
       );
     }
     try {
-      return createPrivateKey(block.text);
+      return onDemand.crypto.createPrivateKey(block.text);
     } catch (error) {
       throw new Error(`the key in ${this.path} cannot be read: ${(error as Error).message}`);
     }
@@ -50,7 +45,7 @@ export class PemFile {
   /** The public key of a key or certificate. @throws Error naming the file, if it has none */
   publicKey(): KeyObject {
     try {
-      return createPublicKey(this.#blocks.map(({ text }) => text).join("\n"));
+      return onDemand.crypto.createPublicKey(this.#blocks.map(({ text }) => text).join("\n"));
     } catch {
       throw new Error(`${this.path} contains no valid public key: it ${this.contents}`);
     }

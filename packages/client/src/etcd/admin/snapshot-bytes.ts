@@ -1,6 +1,5 @@
-import { createHash } from "node:crypto";
-import { open, rename, rm, stat } from "node:fs/promises";
 import { assert } from "@conclave/base";
+import { onDemand } from "@conclave/rpc";
 import {
   type BackupEndInit,
   Maintenance,
@@ -188,7 +187,7 @@ async function checkLeader(
 /** @throws ConclaveError FAILED_PRECONDITION if the file has content, which may be a newer backup */
 export async function checkUnused(path: string, { wording }: Transport): Promise<void> {
   // Writing the file reports any other problem of the path.
-  if (!(await stat(path).catch(() => null))?.size) return;
+  if (!(await onDemand.fs.stat(path).catch(() => null))?.size) return;
   const message = `${path} exists, and may be newer than a snapshot with ${wording.allowStale}; save to another file`;
   throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
 }
@@ -202,10 +201,10 @@ export async function saveSnapshotBytes(
   const partPath = `${path}.part`;
   try {
     const sizeBytes = await writeChecked(bytes, partPath, onProgress);
-    await rename(partPath, path);
+    await onDemand.fs.rename(partPath, path);
     return sizeBytes;
   } catch (error) {
-    await rm(partPath, { force: true });
+    await onDemand.fs.rm(partPath, { force: true });
     // The error of a failed write does not include the path.
     if (Error.isError(error) && "syscall" in error && !error.message.includes(path)) {
       error.message += ` '${path}'`;
@@ -219,7 +218,7 @@ async function writeChecked(
   path: string,
   onProgress?: (writtenBytes: number) => void,
 ): Promise<number> {
-  await using file = await open(path, "w", 0o600); // The file contains all keys.
+  await using file = await onDemand.fs.open(path, "w", 0o600); // The file contains all keys.
   let [sizeBytes, syncedBytes] = [0, 0];
   for await (const chunk of verifiedSnapshotBytes(bytes)) {
     await file.appendFile(chunk); // `write` would accept a short write to a full disk.
@@ -238,7 +237,7 @@ async function writeChecked(
 export async function* verifiedSnapshotBytes(
   bytes: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const hash = createHash("sha256");
+  const hash = onDemand.crypto.createHash("sha256");
   /** The last bytes received, which may turn out to be the checksum. */
   let tail: Uint8Array = new Uint8Array(0);
   for await (const chunk of bytes) {

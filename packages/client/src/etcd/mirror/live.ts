@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { readFile } from "node:fs/promises";
+import { onDemand } from "@conclave/rpc";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { checkOptions, type Rules } from "../../support/arguments/arguments.ts";
 import { rejectSurplus } from "../../support/arguments/surplus.ts";
@@ -26,7 +26,7 @@ function valueInFile(file: Buffer): Uint8Array {
  * @throws ConclaveError INVALID_VALUE that names the file, or the file system error
  */
 async function readFallbackFile<T>(path: string, key: Bytes, codec: ValueCodec<T>): Promise<T> {
-  const value = valueInFile(await readFile(path));
+  const value = valueInFile(await onDemand.fs.readFile(path));
   const unstored = { createRevision: 0, modRevision: 0, version: 0, lease: 0n };
   const pair = new KeyValue(NO_NAMESPACE, { key: bytesFrom(key), value, ...unstored });
   try {

@@ -2,16 +2,16 @@
  * The CAs that apply without the option `ca`. Node.js keeps them for each thread, and a worker
  * inherits neither `tls.setDefaultCACertificates()` nor `--use-system-ca`.
  */
-import tls from "node:tls";
+
 import { isDeepStrictEqual } from "node:util";
-import { parseTarget } from "@conclave/rpc";
+import { onDemand, parseTarget } from "@conclave/rpc";
 import type { WorkerConnection } from "./shared-cells.ts";
 
 /** Other runtimes may lack these functions. */
-const store = tls as {
+const store = (): {
   getCACertificates?(): readonly string[];
   setDefaultCACertificates?(certificates: readonly string[]): void;
-};
+} => onDemand.tls;
 
 /** JavaScript programs may pass null for `tls` or its `ca`. */
 export function usesDefaultCas({ endpoints, tls: options }: WorkerConnection): boolean {
@@ -21,8 +21,8 @@ export function usesDefaultCas({ endpoints, tls: options }: WorkerConnection): b
 
 /** This thread's CAs; null if they equal `known`, or cannot differ. Node.js caches the list. */
 export function defaultCasUnless(known: readonly string[] | null): readonly string[] | null {
-  if (store.setDefaultCACertificates === undefined || !mayReadCas()) return null;
-  const current = store.getCACertificates?.();
+  if (store().setDefaultCACertificates === undefined || !mayReadCas()) return null;
+  const current = store().getCACertificates?.();
   return current === undefined || isDeepStrictEqual(current, known) ? null : current;
 }
 
@@ -39,5 +39,5 @@ function mayReadCas(): boolean {
 
 /** Leaves an equal list alone: with `--use-openssl-ca`, it omits the CAs of OpenSSL's own store. */
 export function adoptDefaultCas(certificates: readonly string[]): void {
-  if (defaultCasUnless(certificates) !== null) store.setDefaultCACertificates?.(certificates);
+  if (defaultCasUnless(certificates) !== null) store().setDefaultCACertificates?.(certificates);
 }

@@ -1,6 +1,5 @@
-import { createSecureContext } from "node:tls";
 import { withoutUndefined } from "@conclave/base";
-import { pemBlocksOf, type TlsClientOptions as TlsOptions } from "@conclave/rpc";
+import { onDemand, pemBlocksOf, type TlsClientOptions as TlsOptions } from "@conclave/rpc";
 import { must } from "../../support/arguments/arguments.ts";
 import { SDK_WORDING, type Wording } from "../../support/errors/wording.ts";
 
@@ -22,7 +21,7 @@ export function checkedTls(given: TlsOptions, wording: Wording = SDK_WORDING): T
     if (tls[name] != null) Object.assign(tls, { [name]: asText(tls[name], file) });
   }
   try {
-    createSecureContext(tls);
+    onDemand.tls.createSecureContext(tls);
     return tls;
   } catch (cause) {
     throw new TypeError(describeFailure(tls, cause as Error, wording), { cause });

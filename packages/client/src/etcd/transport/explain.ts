@@ -1,6 +1,5 @@
-import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { lacksDigitalSignature } from "@conclave/rpc";
+import { lacksDigitalSignature, onDemand } from "@conclave/rpc";
 import { NO_AUTHENTICATION } from "@conclave/wire";
 import { ConclaveError } from "../../support/errors/errors.ts";
 import type { Wording } from "../../support/errors/wording.ts";
@@ -183,7 +182,7 @@ function refusedCertificate({ tls = {}, wording }: FailedCall): string {
     return `${refused}it may have rejected the client certificate`;
   if (!cert || !key)
     return `${refused}it may require a client certificate, ${wording.cert} with ${wording.key}`;
-  const certificate = new X509Certificate(String(cert));
+  const certificate = new onDemand.crypto.X509Certificate(String(cert));
   const { validTo: ended, keyUsage } = certificate;
   if (keyUsage?.includes(CLIENT_AUTH) === false)
     return `${refused}the client certificate, ${wording.cert}, lacks the extended key usage clientAuth; reissue it`;
@@ -197,7 +196,7 @@ function refusedCertificate({ tls = {}, wording }: FailedCall): string {
 /** A client that was created without connecting has only the path. Null if the file is unusable. */
 function currentCertificateIn(path: string): string | null {
   try {
-    return String(new X509Certificate(readFileSync(path)));
+    return String(new onDemand.crypto.X509Certificate(readFileSync(path)));
   } catch {
     return null;
   }

@@ -1,9 +1,8 @@
 /** Certificates that are given as files, and read again for every connection. */
 
 import { readFileSync } from "node:fs";
-import { createSecureContext } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
-import { type Dial, socketDial, type TlsClientOptions } from "@conclave/rpc";
+import { type Dial, onDemand, socketDial, type TlsClientOptions } from "@conclave/rpc";
 import { ErrorReporter } from "../../lifecycle/supervisor.ts";
 import { must } from "../../support/arguments/arguments.ts";
 import { messageOf } from "../../support/errors/errors.ts";
@@ -59,7 +58,10 @@ function withContext(tls: TlsOptions): TlsOptions {
   // A context would keep the default CAs of this moment, which the program can still change.
   if (tls.ca == null) return tls;
   const defaults = { minVersion: "TLSv1.2", allowPartialTrustChain: true } as const;
-  const prepared = { secureContext: createSecureContext({ ...defaults, ...tls }), ...tls };
+  const prepared = {
+    secureContext: onDemand.tls.createSecureContext({ ...defaults, ...tls }),
+    ...tls,
+  };
   return prepared;
 }
 

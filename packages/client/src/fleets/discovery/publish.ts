@@ -1,5 +1,5 @@
 /** The keys with which Traefik and CoreDNS find an instance. docs/reference/discovery.md describes their formats. */
-import { createHash } from "node:crypto";
+import { onDemand } from "@conclave/rpc";
 import type { Namespace } from "../../etcd/kv/keys.ts";
 import { must, mustCount } from "../../support/arguments/arguments.ts";
 import { type Duration, durationMs } from "../../support/arguments/limits.ts";
@@ -115,7 +115,7 @@ export function publicationsOf(
   const expected = 'a host and a port, such as "10.0.0.5:8080" or "https://10.0.0.5:8443"';
   must(address !== null && !address.hasMore, "the address of a published instance", expected, addr);
   // The hash tells apart instances whose addresses look alike, or that are registered under other names or namespaces.
-  const hash = createHash("sha256").update(namespace.keyOf(`${service}/${addr}`));
+  const hash = onDemand.crypto.createHash("sha256").update(namespace.keyOf(`${service}/${addr}`));
   const readable = address.authority.replace(/[^a-z\d]+/g, "-").replace(/^-/, "");
   const id = `${readable.slice(0, ID_ADDRESS_MAX)}-${hash.digest("hex").slice(0, 10)}`;
   const target = { name, id, address };

@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
-import { type ConnectionOptions, createSecureContext } from "node:tls";
+import type { ConnectionOptions } from "node:tls";
+import { onDemand } from "@conclave/rpc";
 import { type ChannelCredentials, credentials } from "@grpc/grpc-js";
 import type { TlsOptions } from "../../etcd/transport/h2.ts";
 
@@ -7,7 +8,7 @@ import type { TlsOptions } from "../../etcd/transport/h2.ts";
 export function credentialsOf(tls: TlsOptions): ChannelCredentials {
   const { checkServerIdentity, rejectUnauthorized, secureContext, ...context } = tls;
   return credentials.createFromSecureContext(
-    secureContext ?? createSecureContext({ minVersion: "TLSv1.2", ...context }),
+    secureContext ?? onDemand.tls.createSecureContext({ minVersion: "TLSv1.2", ...context }),
     {
       ...(checkServerIdentity && { checkServerIdentity }),
       ...(rejectUnauthorized !== undefined && { rejectUnauthorized }),

@@ -13,13 +13,14 @@ import type { CommandContext } from "./context.ts";
 import { forgetRun, runElect, runLock, runOnce } from "./hold.ts";
 import { runDel, runGet, runPut, runWatch } from "./keys.ts";
 import { drainInstance, listLocks, listServices, listShardWorkers } from "./lists.ts";
+import type { ClientCommandName } from "./names.ts";
 import { NotInTimeError } from "./not-in-time.ts";
 import { runRegistered } from "./register.ts";
 import { runExitCodes } from "./run.ts";
 import { runSnapshot } from "./snapshot.ts";
 import { runAlarm, runCompaction, runDefrag } from "./space.ts";
 import { runUnlock } from "./unlock.ts";
-import { type ArgumentsOf, type ClientCommandName, clientCommands } from "./usage.ts";
+import { type ArgumentsOf, clientCommands } from "./usage.ts";
 import { runAuth, runUser } from "./user.ts";
 import { explainName } from "./why.ts";
 

@@ -1,6 +1,7 @@
 import type { Client } from "@conclave/client";
 import type { ProcessHost } from "../../process/process-host.ts";
-import type { ArgumentsOf, ClientCommandName } from "./usage.ts";
+import type { ClientCommandName } from "./names.ts";
+import type { ArgumentsOf } from "./usage.ts";
 
 /** What a command runs with. */
 export interface CommandContext<Arguments> {

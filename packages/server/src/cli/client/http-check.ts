@@ -1,6 +1,7 @@
 /** The HTTP health check of `conclave register`. */
-import { get as getHttp, type IncomingMessage } from "node:http";
-import { get as getHttps, type RequestOptions } from "node:https";
+import type { IncomingMessage } from "node:http";
+import type { RequestOptions } from "node:https";
+import { onDemand } from "@conclave/rpc";
 import { UsageError } from "../usage.ts";
 
 const REDIRECT_STATUSES: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
@@ -82,7 +83,7 @@ function targetOf(location: string | undefined, from: URL, host: string | undefi
 
 /** Resolves with the head of the response. */
 function request(url: URL, options: RequestOptions): Promise<IncomingMessage> {
-  const get = url.protocol === "https:" ? getHttps : getHttp;
+  const { get } = url.protocol === "https:" ? onDemand.https : onDemand.http;
   return new Promise((resolve, reject) => {
     // A connection that is kept alive would pass while the server accepts no new ones.
     get(url, { ...options, agent: false }, (response) => resolve(response.destroy())).on(

@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import http from "node:http";
-import https from "node:https";
+import type { IncomingMessage } from "node:http";
 import type { Client, ConnectOptions } from "@conclave/client";
+import { onDemand } from "@conclave/rpc";
 import type { Findings } from "./status-advice.ts";
 
 const TIMEOUT_MS = 3_000;
@@ -29,9 +29,9 @@ async function readMetrics(endpoint: string, tls: ConnectOptions["tls"]): Promis
   const scheme = endpoint.includes("://") ? "" : tls === undefined ? "http://" : "https://";
   const url = new URL("/metrics", scheme + endpoint);
   const options = { ...(tls as object), agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
-  const request = (url.protocol === "https:" ? https : http).get(url, options);
+  const request = (url.protocol === "https:" ? onDemand.https : onDemand.http).get(url, options);
   request.on("error", () => {}); // After the response has started, reading it fails too.
-  const [response] = (await once(request, "response")) as [http.IncomingMessage];
+  const [response] = (await once(request, "response")) as [IncomingMessage];
   let text = "";
   for await (const chunk of response) {
     text += chunk;

@@ -8,6 +8,7 @@ import { CONNECTION_OPTIONS } from "./connection-options.ts";
 import { elect, lock, runOnce } from "./hold-options.ts";
 import { del, get, put, watch } from "./key-options.ts";
 import { locks, services, shards, unlock, why } from "./list-options.ts";
+import type { ClientCommandName } from "./names.ts";
 import type { OptionTable } from "./option.ts";
 import { register } from "./register-options.ts";
 import { alarm, compaction, defrag } from "./space-options.ts";
@@ -35,9 +36,7 @@ const DECLARED = {
   alarm,
   compaction,
   defrag,
-};
-
-export type ClientCommandName = keyof typeof DECLARED;
+} satisfies Record<ClientCommandName, unknown>;
 
 /** The parsed arguments of one command. */
 export type ArgumentsOf<Name extends ClientCommandName> = ClientArguments &

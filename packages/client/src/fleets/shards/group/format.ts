@@ -2,7 +2,7 @@
  * The keys and values of a shard group, within the client's namespace. Other programs read them, and
  * docs/inside/shard-keys.md describes them.
  */
-import { createHash } from "node:crypto";
+import { onDemand } from "@conclave/rpc";
 import { jsonIn, type KeyValue } from "../../../etcd/kv/key-value.ts";
 import { type Bytes, checkBytes } from "../../../etcd/kv/keys.ts";
 import { mustCount, nameOf } from "../../../support/arguments/arguments.ts";
@@ -292,5 +292,5 @@ function invalid(pair: KeyValue, expected: string): ConclaveError {
 export function shardOf(key: Bytes, count: number): string {
   checkBytes(key, "key");
   checkShardCount(count);
-  return String(createHash("sha256").update(key).digest().readUInt32BE(0) % count);
+  return String(onDemand.crypto.createHash("sha256").update(key).digest().readUInt32BE(0) % count);
 }

@@ -1,0 +1,17 @@
+/**
+ * Keeps the compiled code of the modules that are loaded from now on in the user's cache
+ * directory. Node's default is the shared temporary directory, where others could plant code. For
+ * the same reason, root does not use the directory of another user, whose `HOME` it may inherit.
+ */
+export function maybeCacheCompiledCode({ XDG_CACHE_HOME, HOME }: NodeJS.ProcessEnv): void {
+  const owned = XDG_CACHE_HOME || HOME;
+  if (!owned?.startsWith("/")) return;
+  try {
+    const { uid, mode } = process.getBuiltinModule("node:fs").statSync(owned);
+    if (uid !== process.geteuid?.() || (mode & 0o022) !== 0) return;
+    const directory = XDG_CACHE_HOME ? `${owned}/conclave` : `${owned}/.cache/conclave`;
+    process.getBuiltinModule("node:module").enableCompileCache(directory);
+  } catch {
+    // Without the cache, the command is only slower.
+  }
+}
