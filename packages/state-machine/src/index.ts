@@ -37,6 +37,7 @@ export {
 export { deferredBytesOf, PendingResponse } from "./mvcc/pending-response.ts";
 export { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 export { KEY_BYTES_PER_KEY, type RequestCosts, sumOfPuts } from "./mvcc/request-cost.ts";
+export { ROW_BYTES } from "./mvcc/revision.ts";
 export {
   checkDeleteRangeRequest,
   checkPutRequest,

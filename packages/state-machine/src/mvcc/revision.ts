@@ -16,6 +16,7 @@ const FIRST_SLOTS = 1 << 8;
 /** The size of a row in 8-byte numbers and in 4-byte words. The words follow the first three numbers. */
 const ROW_NUMBERS = 6;
 const ROW_WORDS = 2 * ROW_NUMBERS;
+/** What each revision of a key, including a deletion, takes in the index until it is compacted. */
 export const ROW_BYTES = 8 * ROW_NUMBERS;
 /** The revision stored in a free slot. */
 const FREE = 0;

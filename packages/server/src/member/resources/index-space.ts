@@ -1,5 +1,5 @@
 import { Status } from "@conclave/base";
-import type { StateMachine } from "@conclave/state-machine";
+import { ROW_BYTES, type StateMachine } from "@conclave/state-machine";
 import { type EtcdError, INDEX_FULL } from "@conclave/wire";
 import {
   headroomOf,
@@ -27,8 +27,6 @@ const NEAR_BYTES = 64 * 1024 ** 2;
  * memory. It must leave room for requests at all their limits in a member with 512 MiB.
  */
 const MEMORY_PART_MAX = 9 / 32;
-/** What the deletion of a key adds to the index until it is compacted. */
-const DELETION_BYTES = 48;
 
 export interface IndexSpaceOptions {
   /** Infinity: none. */
@@ -133,7 +131,7 @@ export class IndexSpace {
       const floorBytes = Math.max(this.#fullBytes, this.#smallestBytes);
       // Deleting many keys is the remedy for a full index, so its history must not stop locks.
       const deletedKeys = Math.max(0, this.#keyCountMax - this.#machine.keyCount);
-      const countedBytes = this.sizeBytes - deletedKeys * DELETION_BYTES;
+      const countedBytes = this.sizeBytes - deletedKeys * ROW_BYTES;
       return countedBytes < Math.max(this.#overflowBytes, floorBytes + this.#reserveBytes);
     }
     const overshootBytes = this.requiredBytes + this.pendingBytes - this.#fullBytes;
