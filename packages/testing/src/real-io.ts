@@ -41,6 +41,6 @@ export class RealIo {
 }
 
 function pendingCounts(): number[] {
-  const pending = process.getActiveResourcesInfo?.() ?? []; // Not every runtime has it.
+  const pending = process.getActiveResourcesInfo();
   return KINDS.map(([, name]) => pending.filter((each) => name.test(each)).length);
 }

@@ -116,7 +116,7 @@ export function isJobAction(action: Action): action is JobAction {
 /** Validates and performs the action. @throws CallFailed */
 export async function performJobAction(action: JobAction, ask: Ask): Promise<void> {
   const { kind, name, in: namespace } = action;
-  if (typeof name !== "string" || name === "" || /\p{Surrogate}/u.test(name)) {
+  if (typeof name !== "string" || name === "" || !name.isWellFormed()) {
     throw invalid("the name must be a non-empty string");
   }
   if (typeof namespace !== "string") throw invalid("the namespace must be a string");

@@ -138,6 +138,7 @@ export class HttpService {
       maxHeaderSize: this.#limits.headerBytesMax,
       // How often Node checks the headers timeout.
       connectionsCheckingInterval: Math.min(1_000, this.#limits.headersTimeoutMs),
+      // Other upgrades, as by `curl --http2`, continue with HTTP/1.1 (RFC 9110 7.8).
       shouldUpgradeCallback: WebSocketRequest.isRequested,
     };
     this.#server = createServer(serverOptions);
@@ -153,10 +154,9 @@ export class HttpService {
     this.#server.on("request", serve);
     // `100 Continue` is sent by the handler that reads the body.
     this.#server.on("checkContinue", serve);
-    this.#server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
-      if (WebSocketRequest.isRequested(request)) this.#serveWebSocket(request, socket, head);
-      else this.#serveWithoutUpgrade(request, socket, head);
-    });
+    this.#server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) =>
+      this.#serveWebSocket(request, socket, head),
+    );
     this.#server.timeout = this.#limits.idleTimeoutMs;
     // Node starts to enforce the headers timeout on this event, but this server never listens.
     this.#server.emit("listening");
@@ -179,21 +179,6 @@ export class HttpService {
       upgraded.server = this.#webSockets;
       this.#serve(guarded);
     });
-  }
-
-  /**
-   * A Node without `shouldUpgradeCallback` emits "upgrade" for any protocol, as requested by
-   * `curl --http2`. Such a connection continues with HTTP/1.1 (RFC 9110 7.8).
-   */
-  #serveWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage, socket: Socket, head: Buffer) {
-    let lines = `${method} ${url} HTTP/1.1\r\n`;
-    for (let at = 0; at < rawHeaders.length; at += 2) {
-      const name = rawHeaders[at]!;
-      if (!/^(upgrade|connection|http2-settings)$/i.test(name))
-        lines += `${name}: ${rawHeaders[at + 1]}\r\n`;
-    }
-    socket.unshift(Buffer.concat([Buffer.from(`${lines}\r\n`, "latin1"), head]));
-    this.#server.emit("connection", socket);
   }
 
   /** Takes over a connection. `received` are bytes already read from it. */

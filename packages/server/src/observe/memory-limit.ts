@@ -26,8 +26,8 @@ export function enforcedLimitBytes(
 
 /** The memory for which Node has sized V8's heap. */
 export function memoryKnownToNodeBytes(): number {
-  // Without a limit, Node reports undefined, 0 or nearly 2^64, depending on its version.
-  return Math.min(totalmem(), process.constrainedMemory?.() || Number.POSITIVE_INFINITY);
+  // Without a limit, Node reports 0 or nearly 2^64.
+  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }
 
 /**

@@ -219,7 +219,6 @@ function wordAt(view: DataView, at: number): number {
   return view.getInt32(at, true);
 }
 
-/** On Node 24, one `setInt32` near the end of a buffer would keep V8 from inlining the call. */
 function setWord(view: DataView, at: number, word: number): void {
-  view.setUint32(at, word, true);
+  view.setInt32(at, word, true);
 }

@@ -41,7 +41,7 @@ export const ADD_RULES: Rules<AddOptions & CallOptions> = { ...JOB_RULES, ...CAL
 
 /** @throws TypeError unless `text` can be a segment of a key */
 export function checkSegment(text: unknown, name: string): void {
-  const isValid = typeof text === "string" && text !== "" && !/\p{Surrogate}/u.test(text);
+  const isValid = typeof text === "string" && text !== "" && text.isWellFormed();
   must(isValid, name, "a non-empty, well-formed Unicode string", text);
 }
 

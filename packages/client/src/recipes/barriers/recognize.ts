@@ -21,7 +21,7 @@ export function storedLatchOf({ text, leaseId }: KeyValue): StoredLatch | null {
   const { count, left, by } = state;
   if (count < 1 || left < 0 || left > count) return null;
   const olderPrefix = overflowOf(by);
-  if (/\p{Surrogate}/u.test(olderPrefix ?? "")) return null; // It would not be a valid key.
+  if (olderPrefix !== null && !olderPrefix.isWellFormed()) return null; // It would not be a valid key.
   return { count, left, names: by.slice(olderPrefix === null ? 0 : 1).map(String), olderPrefix };
 }
 
