@@ -26,9 +26,10 @@ function makeTables(): Int32Array {
 }
 
 /**
- * Computes the CRC-32C (used by etcd and LevelDB, not provided by Node) of `bytes[from, to)` as an unsigned 32-bit value, continuing from
- * the checksum `before`. Reading two words per iteration is twice as fast as reading their eight bytes, and eight times as fast as the
- * bytewise loop.
+ * Computes the CRC-32C (used by etcd and LevelDB) of `bytes[from, to)` as an unsigned 32-bit value,
+ * continuing from the checksum `before`. Early releases of Node 26, Bun and Deno have no
+ * `zlib.crc32c`. Reading two words per iteration is twice as fast as reading their eight bytes, and
+ * eight times as fast as the bytewise loop.
  */
 export function crc32c(bytes: Uint8Array, before = 0, from = 0, to = bytes.length): number {
   const unaligned = -(bytes.byteOffset + from) & (WORD_BYTES - 1);

@@ -1,7 +1,10 @@
 /** The SDK's access to async context. */
 import { AsyncLocalStorage } from "node:async_hooks";
 
-/** Whether `enterWith` applies to the caller's next `await`. In workerd, it throws. */
+/**
+ * Whether `enterWith` applies to the caller's next `await`. In workerd, it throws. Node has no
+ * `navigator` with `--no-experimental-global-navigator`.
+ */
 export const CAN_ENTER_CONTEXT: boolean =
   globalThis.navigator?.userAgent?.startsWith("Node.js") ?? true;
 

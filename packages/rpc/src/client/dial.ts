@@ -171,6 +171,7 @@ export function socketDial(
   };
 }
 
+/** Node has no `navigator` with `--no-experimental-global-navigator`. */
 const USER_AGENT: string | undefined = globalThis.navigator?.userAgent;
 /** Bun, Deno and workerd only emulate Node's sockets. Each has a user agent of its own. */
 const IS_NODE = USER_AGENT?.startsWith("Node.js") ?? true;

@@ -1,7 +1,7 @@
 /**
  * Buffers that a client may keep for long. Taking one from a shared block is several times faster
- * than allocating it, but it keeps the whole block in memory. In recent versions of Node, the
- * blocks of its own pool have 64 KiB, so this pool takes its place there.
+ * than allocating it, but it keeps the whole block in memory. The blocks of Node's own pool grew
+ * from 8 to 64 KiB within Node 26, so this pool takes its place where they are larger.
  */
 
 /** The most that a small buffer keeps in memory. */

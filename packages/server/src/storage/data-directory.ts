@@ -128,8 +128,8 @@ export async function profileOf(disk: Disk, path: string): Promise<MemberProfile
 }
 
 /**
- * Creates a directory and its parents durably. Avoids recursive `mkdir`, which Node retries forever on a file system that fails with ENOENT
- * (/proc).
+ * Creates a directory and its parents durably. A recursive `mkdir` does not sync them, and early
+ * releases of Node 26 retry it forever on a file system that fails with ENOENT (/proc).
  */
 export async function makeDirectories(disk: Disk, path: string): Promise<void> {
   const parent = dirname(path);

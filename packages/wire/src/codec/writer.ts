@@ -209,7 +209,10 @@ export function sizeOfUint64Bigint(value: bigint): number {
   return sizeOfVarint(lowHalf(), highHalf());
 }
 
-/** The UTF-8 length in bytes. A lone surrogate is counted, and written, as U+FFFD. */
+/**
+ * The UTF-8 length in bytes. A lone surrogate is counted, and written, as U+FFFD. On Bun,
+ * `Buffer.byteLength` counts it as two bytes, which would corrupt the message.
+ */
 function utf8Length(value: string): number {
   const units = value.length;
   let length = units;

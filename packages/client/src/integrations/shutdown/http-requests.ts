@@ -82,7 +82,8 @@ export class HttpRequests implements Disposable {
   closeUnused(): void {
     for (const session of this.#sessions) session.close(); // Its streams can still finish.
     for (const server of this.#servers) {
-      // Node does not count a connection as idle before its first request.
+      // Early releases of Node 26, Bun and Deno do not count a connection as idle before its first
+      // request.
       if (this.#inProgress.size === 0) server.closeAllConnections?.();
       else server.closeIdleConnections?.();
     }

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 
-/** The result of `statfs`. Only recent versions of Node report `frsize`. */
+/** The result of `statfs`. Deno and Node 26.0 do not report `frsize`. */
 interface FileSystemFacts {
   readonly type: number;
   readonly bsize: number;
@@ -17,7 +17,7 @@ const fuseBlockBytes = new Map<string, Promise<number>>();
 
 /**
  * The unit of the block counts that `statfs` reports for `path`: `frsize`. `bsize` is the preferred transfer size, which virtiofs reports
- * as 1 MiB beside blocks of 4 KiB. Where Node lacks `frsize`, the `stat` program provides it.
+ * as 1 MiB beside blocks of 4 KiB. Without `frsize`, the `stat` program provides it.
  */
 export async function blockBytesOf(
   path: string,
