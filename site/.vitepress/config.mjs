@@ -45,8 +45,7 @@ function highlightOnce({ options }) {
   const known = new Map();
   options.highlight = (...args) => {
     const key = args.join("\0");
-    if (!known.has(key)) known.set(key, highlight(...args));
-    return known.get(key);
+    return known.getOrInsertComputed(key, () => highlight(...args));
   };
 }
 

@@ -83,8 +83,7 @@ export function programWith(
     const text = files.get(file);
     if (text !== undefined) return ts.createSourceFile(file, text, target, true);
     const key = `${options.module} ${file}`;
-    if (!parsed.has(key)) parsed.set(key, getSourceFile(file, target));
-    return parsed.get(key);
+    return parsed.getOrInsertComputed(key, () => getSourceFile(file, target));
   };
   return ts.createProgram([...entries, ...files.keys()], options, host);
 }
@@ -102,7 +101,7 @@ export function publicSymbolsIn(
     for (const exported of checker.getExportsOfModule(module)) {
       const symbol =
         exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-      if (!found.has(symbol)) found.set(symbol, described(symbol, checker));
+      found.getOrInsertComputed(symbol, () => described(symbol, checker));
     }
   }
   return [...found.values()].flat();

@@ -55,8 +55,7 @@ function holdsByName(holds: readonly HoldRecord[]): ReadonlyMap<string, readonly
   for (const hold of holds) {
     for (const name of hold.names) {
       const fullName = (hold.namespace ?? "") + name;
-      if (!byName.has(fullName)) byName.set(fullName, []);
-      byName.get(fullName)!.push(hold);
+      byName.getOrInsertComputed(fullName, () => []).push(hold);
     }
   }
   return byName;

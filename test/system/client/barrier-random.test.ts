@@ -40,7 +40,7 @@ describeEachServer(
           : { timeout: "2s" as const };
         const phase = await client.barrier("b", { parties: PARTIES }).enter(limits);
         const { generation, isLast } = phase;
-        through.set(generation, [...(through.get(generation) ?? []), isLast]);
+        through.getOrInsertComputed(generation, () => []).push(isLast);
         inside.set(generation, (inside.get(generation) ?? 0) + 1);
         if (nextChance(prng, 0.3)) await sleep(nextBelow(prng, 5));
         inside.set(generation, inside.get(generation)! - 1);

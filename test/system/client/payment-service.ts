@@ -37,8 +37,7 @@ export class PaymentService implements AsyncDisposable {
       count(this.charges, order);
     };
     if (typeof key === "string") {
-      if (!this.#byKey.has(key)) this.#byKey.set(key, make());
-      await this.#byKey.get(key);
+      await this.#byKey.getOrInsertComputed(key, make);
     } else {
       await make();
     }

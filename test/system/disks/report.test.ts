@@ -62,11 +62,10 @@ function sum(lines: readonly Figures[]): Map<string, Map<string, number>> {
   const sums = new Map<string, Map<string, number>>();
   for (const { kind, what, counts } of lines) {
     const name = `${kind} | ${what}`;
-    const total = sums.get(name) ?? new Map<string, number>();
+    const total = sums.getOrInsertComputed(name, () => new Map<string, number>());
     for (const [outcome, count] of Object.entries(counts)) {
       total.set(outcome, (total.get(outcome) ?? 0) + count);
     }
-    sums.set(name, total);
   }
   return sums;
 }

@@ -24,11 +24,10 @@ export class Bypasses {
     { failover: _, ...options }: CallOptions,
     handler: ClientStreamHandler,
   ): ClientStream {
-    const bypass = this.#byEndpoint.get(endpoint) ?? {
+    const bypass = this.#byEndpoint.getOrInsertComputed(endpoint, () => ({
       channel: this.#open(endpoint),
       streamCount: 0,
-    };
-    this.#byEndpoint.set(endpoint, bypass);
+    }));
     bypass.streamCount += 1;
     const onEnd: typeof handler.onEnd = (status) => {
       bypass.streamCount -= 1;

@@ -54,13 +54,9 @@ export class Passwords {
     const verified = this.#verified.get(user);
     if (verified?.digest === digest && verified.hash === hash) return true;
     const comparisonKey = digest + hash;
-    let comparing = this.#comparing.get(comparisonKey);
-    if (comparing === undefined) {
-      comparing = this.#bcrypt
-        .compare(password, hash)
-        .finally(() => this.#comparing.delete(comparisonKey));
-      this.#comparing.set(comparisonKey, comparing);
-    }
+    const comparing = this.#comparing.getOrInsertComputed(comparisonKey, () =>
+      this.#bcrypt.compare(password, hash).finally(() => this.#comparing.delete(comparisonKey)),
+    );
     return comparing.then((isCorrect) => {
       if (isCorrect) this.#verified.set(user, { hash, digest });
       return isCorrect;

@@ -30,7 +30,7 @@ export function parseInitialCluster(text: string): InitialMember[] {
     const url = parseEndpointUrl(part.slice(equals + 1), SETTING);
     checkSetting(!nameByUrl.has(url.text), SETTING, `names ${url.text} twice`);
     nameByUrl.set(url.text, name);
-    urlsByName.set(name, [...(urlsByName.get(name) ?? []), url]);
+    urlsByName.getOrInsertComputed(name, () => []).push(url);
   }
   checkSetting(urlsByName.size > 0, SETTING, "must name at least one member");
   return [...urlsByName]

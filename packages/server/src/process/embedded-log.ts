@@ -30,9 +30,9 @@ export function embeddedLog(config: ServerConfig): Logger {
 }
 
 function print(stream: StandardStream, text: string | Uint8Array): void {
-  if (!writers.has(stream)) writers.set(stream, writerFor(stream));
+  const own = writers.getOrInsertComputed(stream, writerFor);
   // An application that has replaced `write`, such as a test runner, expects to see the lines.
-  const writer = Object.hasOwn(stream, "write") ? null : writers.get(stream);
+  const writer = Object.hasOwn(stream, "write") ? null : own;
   if (writer) writer.write(text);
   else if (stream.writableLength < BACKLOG_BYTES_MAX) stream.write(text);
 }

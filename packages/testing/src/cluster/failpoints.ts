@@ -120,9 +120,7 @@ export class Failpoints {
 
   /** Arms an action. It is taken once, by the first member to reach the point after `skip` passes. */
   arm(point: string, action: FailpointAction, skip: number): void {
-    const armed = this.#armed.get(point);
-    if (armed === undefined) this.#armed.set(point, [{ action, skip }]);
-    else armed.push({ action, skip });
+    this.#armed.getOrInsertComputed(point, () => []).push({ action, skip });
     this.#isIdle = false;
   }
 

@@ -152,7 +152,7 @@ export class Network implements Wires {
 
   /** Pauses a machine. Its messages are held until it resumes. */
   stop(machine: string): void {
-    this.#stopped.set(machine, this.#stopped.get(machine) ?? []);
+    this.#stopped.getOrInsert(machine, []);
   }
 
   goOn(machine: string): void {

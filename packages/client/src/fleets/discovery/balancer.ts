@@ -99,10 +99,9 @@ export class Balancer {
       this.#tracks.delete(key);
     }
     for (const [key, endpoint] of puts) {
-      const track = this.#tracks.get(key) ?? { ...UNUSED, endpoint };
+      const track = this.#tracks.getOrInsertComputed(key, () => ({ ...UNUSED, endpoint }));
       track.endpoint = endpoint;
       track.addressHash = null;
-      this.#tracks.set(key, track);
       this.#regroup(track);
     }
   }

@@ -70,7 +70,7 @@ export class Lanes {
 
   /** Follows the watch of the unfinished runs. */
   onWatched(opened: readonly string[], finished: readonly string[]): void {
-    for (const moment of opened) if (!this.#open.has(moment)) this.#open.set(moment, "elsewhere");
+    for (const moment of opened) this.#open.getOrInsert(moment, "elsewhere");
     for (const moment of finished) this.#forget(moment);
     this.#startLanes();
   }

@@ -36,13 +36,12 @@ export class SharedWriters {
   /** Call it for each use, and do not keep the result. */
   of(keys: QueueKeys): Writers {
     const nowMs = this.#context.runtime.clock.nowMs();
-    const writers = this.#byName.get(keys.name) ?? {
+    const writers = this.#byName.getOrInsertComputed(keys.name, () => ({
       adds: new AddBatcher(this.#context, keys),
       removals: new Removals(this.#context, keys),
       usedMs: nowMs,
-    };
+    }));
     writers.usedMs = nowMs;
-    this.#byName.set(keys.name, writers);
     if (nowMs - this.#checkedMs >= IDLE_MS_MAX) this.#dropIdle(nowMs);
     return writers;
   }

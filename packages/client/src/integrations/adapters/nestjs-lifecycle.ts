@@ -114,12 +114,11 @@ export class ClientLifecycle implements Application {
     options: Options | InjectedOptions<Options>,
   ): Promise<Options> {
     if (!isInjected(options)) return options;
-    if (!this.#resolved.has(options)) {
+    return this.#resolved.getOrInsertComputed(options, () => {
       checkOptions(options, { inject: 0, useFactory: 0 });
       const given = options.inject?.map((token) => this.#providers.get(token, { strict: false }));
-      this.#resolved.set(options, options.useFactory(...((given ?? []) as never[])));
-    }
-    return this.#resolved.get(options) as Options;
+      return options.useFactory(...((given ?? []) as never[]));
+    }) as Options;
   }
 
   /** Called by Nest before the first request and the first job. */

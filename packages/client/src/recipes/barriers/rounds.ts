@@ -190,7 +190,7 @@ export class Roster {
   /** Ignores a party that expects a different number of parties. */
   add(arrival: Arrival | null): void {
     if (arrival?.parties !== this.#own.parties) return;
-    if (!this.#arrived.has(arrival.key)) this.#arrived.set(arrival.key, arrival);
+    this.#arrived.getOrInsert(arrival.key, arrival);
   }
 
   /** @returns whether the key belonged to a known party */

@@ -116,8 +116,11 @@ function idsOf(keys: readonly string[], createRevision: number): readonly EntryI
 }
 
 function announcementFor(byKey: Map<string, Announcement>, id: EntryId): Announcement {
-  const announcement = byKey.get(id.key) ?? { ...id, certain: new Set(), possible: new Set() };
-  byKey.set(id.key, announcement);
+  const announcement = byKey.getOrInsertComputed(id.key, () => ({
+    ...id,
+    certain: new Set(),
+    possible: new Set(),
+  }));
   return announcement;
 }
 

@@ -25,7 +25,7 @@ export async function foundElsewhere(
   for (const { wanted, namespace } of matches) {
     const found = escaped(namespace + wanted);
     const command = commandAbout(context.args, ["why"], wanted, namespace);
-    if (!lines.has(found)) lines.set(found, `"${found}" is held: ${command}`);
+    lines.getOrInsert(found, `"${found}" is held: ${command}`);
   }
   return [...lines.values()].slice(0, MATCHES_MAX);
 }

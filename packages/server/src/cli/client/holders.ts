@@ -27,8 +27,7 @@ export async function processOf(
   const lookUp = async () =>
     (await processOfLease(client.context.transport, leaseId)) ??
     processOfOtherEntry(client, leaseId);
-  if (!lookups.has(leaseId)) lookups.set(leaseId, lookUp());
-  return lookups.get(leaseId)!;
+  return lookups.getOrInsertComputed(leaseId, lookUp);
 }
 
 /** The process that a lock on the same lease names, for servers that do not know it themselves. */

@@ -62,7 +62,7 @@ function grantsOf({ prefixes, readPrefixes }: ArgumentsOf<"user">, name: string)
   const grants = new Map(
     prefixes.map((prefix): [string, Permission["kind"]] => [prefix, "readwrite"]),
   );
-  for (const prefix of readPrefixes) if (!grants.has(prefix)) grants.set(prefix, "read");
+  for (const prefix of readPrefixes) grants.getOrInsert(prefix, "read");
   const all = [...grants.keys()];
   if (name === ROOT) {
     if (all.join("") !== "") throw new UsageError("root has access to all keys: omit --prefix");

@@ -51,8 +51,7 @@ export function barriersBelow(name: string, below: readonly KeyValue[]): readonl
     const latch = storedLatchOf(pair);
     if (latch !== null) (latch.left > 0 ? closed : open).push(latchLine(pair.keyText, latch));
     const parent = pair.keyText.slice(0, pair.keyText.lastIndexOf("/"));
-    if (!groups.has(parent)) groups.set(parent, []);
-    groups.get(parent)!.push(pair);
+    groups.getOrInsertComputed(parent, () => []).push(pair);
   }
   groups.delete(name);
   const cyclic = [...groups].flatMap(([each, keys]) => cyclicBarrierLines(each, keys).slice(0, 1));

@@ -24,12 +24,10 @@ export class LeaseTimes {
   of(id: bigint): LeaseTime {
     const member = this.#member;
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();
-    let known = this.#known.get(id);
-    if (known === undefined) {
-      known = { queriedMs: Number.NEGATIVE_INFINITY, left: null };
-      this.#known.set(id, known);
-    }
-    const asked = known;
+    const asked = this.#known.getOrInsertComputed(id, () => ({
+      queriedMs: Number.NEGATIVE_INFINITY,
+      left: null,
+    }));
     // Without a leader nobody can renew a lease, and the last known time means nothing.
     if (member.raft.leader === 0n) asked.left = null;
     else if (member.nowMs() - asked.queriedMs >= FRESH_MS) {

@@ -140,8 +140,7 @@ export class QueueFeed {
     const { version } = this;
     if (this.#foundAt !== version) this.#found.clear();
     this.#foundAt = version;
-    if (!this.#found.has(name)) this.#found.set(name, find());
-    return this.#found.get(name) as Found;
+    return this.#found.getOrInsertComputed(name, find) as Found;
   }
 
   /** The queue entry with this key. */

@@ -353,9 +353,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   }
 
   #whenEnded(id: bigint, answer: RenewalAnswer): void {
-    const waiting = this.#awaitingEnd.get(id);
-    if (waiting === undefined) this.#awaitingEnd.set(id, [answer]);
-    else waiting.push(answer);
+    this.#awaitingEnd.getOrInsertComputed(id, () => []).push(answer);
   }
 
   /** Whether a follower's request makes a round of heartbeats unnecessary, and the state contains every committed grant. */

@@ -24,12 +24,11 @@ export async function blockBytesOf(
   { type, bsize, frsize }: FileSystemFacts,
 ): Promise<number> {
   if (frsize || type !== FUSE_TYPE) return frsize || bsize;
-  const asked =
-    fuseBlockBytes.get(path) ??
+  const asked = fuseBlockBytes.getOrInsertComputed(path, () =>
     promisify(execFile)("stat", ["-f", "-c", "%S", "--", path], { timeout: STAT_TIMEOUT_MS }).then(
       ({ stdout }) => Number(stdout),
       () => 0,
-    );
-  fuseBlockBytes.set(path, asked);
+    ),
+  );
   return (await asked) || bsize;
 }
