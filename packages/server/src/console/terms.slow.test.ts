@@ -244,7 +244,10 @@ test("the overview lists first what has no leader, no owner or no instance that 
   );
   const owned = client.shards("a-owned", { count: 2 });
   void owned.run((shard) => shard.until());
-  await vi.waitUntil(async () => (await owned.status()).unowned.length === 0, 30_000);
+  // Until the worker has stored the group, no shard is unowned either.
+  await expect
+    .poll(() => owned.status(), { timeout: 30_000 })
+    .toMatchObject({ total: 2, unowned: [] });
   await client.kv.put(new ShardKeys("z-unowned").config, JSON.stringify({ count: 2 }));
   const view = await read(
     "overview",
