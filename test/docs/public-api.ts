@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -28,17 +28,13 @@ export function compilerOptions(): ts.CompilerOptions {
 
 /** The settings that `tsc --init` writes, with those for Node and for importing our sources. */
 export function newProjectOptions(): ts.CompilerOptions {
-  const cwd = mkdtempSync(join(tmpdir(), "conclave-tsc-"));
-  try {
-    const compiler = join(root, "node_modules/typescript/bin/tsc");
-    execFileSync(process.execPath, [compiler, "--init"], { cwd });
-    const { config } = ts.readConfigFile(join(cwd, "tsconfig.json"), ts.sys.readFile);
-    const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, root);
-    const forSources = { customConditions: ["conclave-source"], allowImportingTsExtensions: true };
-    return { ...options, types: ["node"], ...forSources };
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), "conclave-tsc-"));
+  const compiler = join(root, "node_modules/typescript/bin/tsc");
+  execFileSync(process.execPath, [compiler, "--init"], { cwd: directory.path });
+  const { config } = ts.readConfigFile(join(directory.path, "tsconfig.json"), ts.sys.readFile);
+  const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, root);
+  const forSources = { customConditions: ["conclave-source"], allowImportingTsExtensions: true };
+  return { ...options, types: ["node"], ...forSources };
 }
 
 /** Entry points that only other packages of this repository import. */

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtempDisposable, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -93,34 +93,30 @@ export async function runSteps(
   timeoutMs: number,
   place?: Place,
 ): Promise<Outcome[]> {
-  const directory = await mkdtemp(join(await dataPlace(), "conclave-typed-"));
-  try {
-    await mkdir(join(directory, "bin"));
-    const started = join(directory, "started");
-    await mkdir(started);
-    const record = `[ "$1" != serve ] || printf '%s\\0' "$@" > '${started}'/$$`;
-    const program = `#!/bin/sh\n${record}\nexec '${process.execPath}' '${conclaveServer.path}' "$@"\n`;
-    await writeFile(join(directory, "bin/conclave"), program, { mode: 0o755 });
-    const endings: readonly string[] = place ? ENDINGS : await freeEndings();
-    const typed = steps.map(({ typed: text }) => `printf '${MARK}'\n${text}`).join("\n");
-    const script = ENDINGS.reduce((all, ending, at) => all.replaceAll(ending, endings[at]!), typed);
-    // `kill` and `wait` may fail, because they report the status of a stopped member.
-    const check = `trap 'case $BASH_COMMAND in kill*|wait*) ;; *) echo "${FAILED} $BASH_COMMAND" ;; esac' ERR`;
-    const end = "trap 'trap - ERR; kill -KILL $(jobs -p) 2> /dev/null; wait 2> /dev/null' EXIT";
-    const file = join(directory, "typed.sh");
-    await mkdir(join(directory, "work"));
-    await writeFile(file, `cd '${directory}/work'\n${end}\n${check}\nexec 2>&1\n${script}\n`);
-    const env: NodeJS.ProcessEnv = { ...process.env, ...place?.env, STARTED: started };
-    env.PATH = `${directory}/bin${delimiter}${env.PATH}`;
-    const shell = ["--signal=TERM", `${timeoutMs / 1_000}`, ...(place?.prefix ?? []), "bash", file];
-    const { stdout } = await runCommand("timeout", shell, { env, timeoutMs: timeoutMs + 5_000 });
-    const [, ...printed] = endings
-      .reduce((all, ending, at) => all.replaceAll(ending, ENDINGS[at]!), stdout)
-      .split(MARK);
-    return steps.map((step, at) => ({ step, printed: printed[at] ?? null }));
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  await using directory = await mkdtempDisposable(join(await dataPlace(), "conclave-typed-"));
+  await mkdir(join(directory.path, "bin"));
+  const started = join(directory.path, "started");
+  await mkdir(started);
+  const record = `[ "$1" != serve ] || printf '%s\\0' "$@" > '${started}'/$$`;
+  const program = `#!/bin/sh\n${record}\nexec '${process.execPath}' '${conclaveServer.path}' "$@"\n`;
+  await writeFile(join(directory.path, "bin/conclave"), program, { mode: 0o755 });
+  const endings: readonly string[] = place ? ENDINGS : await freeEndings();
+  const typed = steps.map(({ typed: text }) => `printf '${MARK}'\n${text}`).join("\n");
+  const script = ENDINGS.reduce((all, ending, at) => all.replaceAll(ending, endings[at]!), typed);
+  // `kill` and `wait` may fail, because they report the status of a stopped member.
+  const check = `trap 'case $BASH_COMMAND in kill*|wait*) ;; *) echo "${FAILED} $BASH_COMMAND" ;; esac' ERR`;
+  const end = "trap 'trap - ERR; kill -KILL $(jobs -p) 2> /dev/null; wait 2> /dev/null' EXIT";
+  const file = join(directory.path, "typed.sh");
+  await mkdir(join(directory.path, "work"));
+  await writeFile(file, `cd '${directory.path}/work'\n${end}\n${check}\nexec 2>&1\n${script}\n`);
+  const env: NodeJS.ProcessEnv = { ...process.env, ...place?.env, STARTED: started };
+  env.PATH = `${directory.path}/bin${delimiter}${env.PATH}`;
+  const shell = ["--signal=TERM", `${timeoutMs / 1_000}`, ...(place?.prefix ?? []), "bash", file];
+  const { stdout } = await runCommand("timeout", shell, { env, timeoutMs: timeoutMs + 5_000 });
+  const [, ...printed] = endings
+    .reduce((all, ending, at) => all.replaceAll(ending, ENDINGS[at]!), stdout)
+    .split(MARK);
+  return steps.map((step, at) => ({ step, printed: printed[at] ?? null }));
 }
 
 /** Whether a step succeeded and printed its documented output, if any. "…" matches anything within a line. */

@@ -2,10 +2,16 @@
 // @module-tag needs/node
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { root } from "../../../scripts/commands.mjs";
 import { FORMAT_KINDS, filesIn, ReleaseIndex, releaseIndex } from "../../support/releases.mjs";
 import { addRecording } from "./recorder/add-recording.mjs";
@@ -58,15 +64,14 @@ test("a release stores exactly those files that differ from the previous release
 });
 
 test("an added recording takes its unchanged files from earlier releases, and from no other commit", () => {
-  const folder = mkdtempSync(join(tmpdir(), "release-index-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, "index.json"), "[]");
+  using directory = mkdtempDisposableSync(join(tmpdir(), "release-index-"));
+  writeFileSync(join(directory.path, "index.json"), "[]");
   const add = (version: string, isRelease: boolean, files: Record<string, string>) => {
-    const recorded = join(folder, `recorded-${version}`);
+    const recorded = join(directory.path, `recorded-${version}`);
     mkdirSync(join(recorded, "types"), { recursive: true });
     for (const [name, text] of Object.entries(files)) writeFileSync(join(recorded, name), text);
     const recording = { version, commit: "", isRelease, newFormats: {} };
-    addRecording(new ReleaseIndex(folder), recording, recorded);
+    addRecording(new ReleaseIndex(directory.path), recording, recorded);
   };
   const last = { "types/constant": "a", changed: "c", restored: "a", added: "a" };
   add("1", true, { "types/constant": "a", changed: "a", restored: "a", removed: "a" });
@@ -74,8 +79,8 @@ test("an added recording takes its unchanged files from earlier releases, and fr
   add("2+between", false, { "types/constant": "b", changed: "c" });
   add("3", true, last);
 
-  const index = new ReleaseIndex(folder);
+  const index = new ReleaseIndex(directory.path);
   const read = (name: string) => [name, readFileSync(index.pathOf("3", name), "utf8")];
   expect(Object.fromEntries(index.filesOf("3").map(read))).toEqual(last);
-  expect(filesIn(join(folder, "3")).sort()).toEqual(["added", "changed", "restored"]);
+  expect(filesIn(join(directory.path, "3")).sort()).toEqual(["added", "changed", "restored"]);
 });

@@ -2,7 +2,7 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
+import { mkdtempDisposable, readdir, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterMember, connect } from "@conclave/client";
@@ -88,23 +88,19 @@ describeEachServer(
     test("a snapshot is a complete copy of the store", async () => {
       const client = await clients.connect();
       for (let n = 0; n < 40; n += 1) await client.kv.put(`s/${n}`, "x".repeat(20_000));
-      const directory = await mkdtemp(join(tmpdir(), "snapshot-"));
-      const path = join(directory, "store.db");
-      try {
-        const sizeBytes = await client.admin.saveSnapshot(path);
-        expect((await stat(path)).size).toBe(sizeBytes);
-        expect(sizeBytes).toBeGreaterThan(800_000);
-        let streamedBytes = 0;
-        for await (const chunk of await client.admin.snapshot()) streamedBytes += chunk.length;
-        expect(streamedBytes).toBeGreaterThan(800_000);
-        const controller = new AbortController();
-        controller.abort();
-        const given = client.admin.saveSnapshot(path, { signal: controller.signal });
-        await expect(given).rejects.toMatchObject({ code: "CANCELLED" });
-        expect(await readdir(directory)).toEqual(["store.db"]);
-      } finally {
-        await rm(directory, { recursive: true });
-      }
+      await using directory = await mkdtempDisposable(join(tmpdir(), "snapshot-"));
+      const path = join(directory.path, "store.db");
+      const sizeBytes = await client.admin.saveSnapshot(path);
+      expect((await stat(path)).size).toBe(sizeBytes);
+      expect(sizeBytes).toBeGreaterThan(800_000);
+      let streamedBytes = 0;
+      for await (const chunk of await client.admin.snapshot()) streamedBytes += chunk.length;
+      expect(streamedBytes).toBeGreaterThan(800_000);
+      const controller = new AbortController();
+      controller.abort();
+      const given = client.admin.saveSnapshot(path, { signal: controller.signal });
+      await expect(given).rejects.toMatchObject({ code: "CANCELLED" });
+      expect(await readdir(directory.path)).toEqual(["store.db"]);
     });
 
     test("the store can be hashed and defragmented; only the leader can transfer leadership", async () => {

@@ -3,7 +3,7 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
-import { mkdtemp, mkdtempDisposable, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect } from "node:util";
@@ -256,25 +256,21 @@ describeEachServer(
 
     test("a fallback file is used while the key is absent, and must itself be valid", async () => {
       const client = await clients.connect();
-      const directory = await mkdtemp(join(tmpdir(), "live-"));
+      await using directory = await mkdtempDisposable(join(tmpdir(), "live-"));
       const schema = z.object({ size: z.number() });
-      try {
-        const fallbackFile = join(directory, "config.json");
-        await writeFile(fallbackFile, '{"size":1}');
-        await using config = await client.live("config", schema, { fallbackFile });
-        expect(config.current).toEqual({ value: { size: 1 }, revision: null, source: "fallback" });
-        await config.atLeast((await client.kv.put("config", '{"size":2}')).revision);
-        expect(config.value).toEqual({ size: 2 });
-        await writeFile(fallbackFile, '{"size":"x"}');
-        await expect(client.live("config", schema, { fallbackFile })).rejects.toMatchObject({
-          code: "INVALID_VALUE",
-          message: expect.stringContaining(fallbackFile),
-        });
-        const missing = client.live("config", schema, { fallbackFile: `${fallbackFile}.not` });
-        await expect(missing).rejects.toMatchObject({ code: "ENOENT" });
-      } finally {
-        await rm(directory, { recursive: true });
-      }
+      const fallbackFile = join(directory.path, "config.json");
+      await writeFile(fallbackFile, '{"size":1}');
+      await using config = await client.live("config", schema, { fallbackFile });
+      expect(config.current).toEqual({ value: { size: 1 }, revision: null, source: "fallback" });
+      await config.atLeast((await client.kv.put("config", '{"size":2}')).revision);
+      expect(config.value).toEqual({ size: 2 });
+      await writeFile(fallbackFile, '{"size":"x"}');
+      await expect(client.live("config", schema, { fallbackFile })).rejects.toMatchObject({
+        code: "INVALID_VALUE",
+        message: expect.stringContaining(fallbackFile),
+      });
+      const missing = client.live("config", schema, { fallbackFile: `${fallbackFile}.not` });
+      await expect(missing).rejects.toMatchObject({ code: "ENOENT" });
     });
 
     test("a live value keeps following its key after invalid writes", async () => {

@@ -3,7 +3,7 @@
 // @module-tag needs/servers
 
 import { readFileSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
 import { expect, test } from "vitest";
@@ -28,28 +28,26 @@ describeEachServer(
   (server) => {
     test("its example runs unmodified", async () => {
       // Next to this file, so that it resolves the same packages.
-      const directory = await mkdtemp(fileURLToPath(new URL("readme-", import.meta.url)));
+      await using directory = await mkdtempDisposable(
+        fileURLToPath(new URL("readme-", import.meta.url)),
+      );
+      const file = `${directory.path}/example.mjs`;
+      await writeFile(file, example(server.deployment.endpoints[0]!));
+      const printed: string[] = [];
+      const log = console.log;
+      console.log = (...words: unknown[]) => printed.push(words.join(" "));
       try {
-        const file = `${directory}/example.mjs`;
-        await writeFile(file, example(server.deployment.endpoints[0]!));
-        const printed: string[] = [];
-        const log = console.log;
-        console.log = (...words: unknown[]) => printed.push(words.join(" "));
-        try {
-          await import(file);
-        } finally {
-          console.log = log;
-        }
-        expect(printed).toEqual([
-          expect.stringMatching(/^7 \d+$/),
-          "6",
-          expect.stringMatching(/^fence \d{16}, valid for \d/),
-          expect.stringMatching(/^leading with fence \d{16}$/),
-          "put stock/42 6",
-        ]);
+        await import(file);
       } finally {
-        await rm(directory, { recursive: true });
+        console.log = log;
       }
+      expect(printed).toEqual([
+        expect.stringMatching(/^7 \d+$/),
+        "6",
+        expect.stringMatching(/^fence \d{16}, valid for \d/),
+        expect.stringMatching(/^leading with fence \d{16}$/),
+        "put stock/42 6",
+      ]);
     });
   },
   { sizes: [1] },

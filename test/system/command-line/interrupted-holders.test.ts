@@ -4,12 +4,12 @@
 // @module-tag needs/processes
 
 import { openSync } from "node:fs";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtempDisposable, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";
 import { type RunningServer, startServer } from "@conclave/server";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   CTRL_C,
   isAlive,
@@ -231,13 +231,12 @@ describe.skipIf(missing !== "")(
     });
 
     test("conclave exits with the command's code after its terminal was closed", async () => {
-      const directory = await mkdtemp(join(tmpdir(), "conclave-hangup-"));
-      onTestFinished(() => rm(directory, { recursive: true }));
+      await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-hangup-"));
       const lock = quoted([
         ...[conclaveServer.path, "lock", "--endpoints", server.clientUrls.join(), `job${++count}`],
         ...["sh", "-c", "echo runs; read line; exit 7"],
       ]);
-      const path = join(directory, "status");
+      const path = join(directory.path, "status");
       const line = `trap "" HUP; ${lock}; echo $? > ${path}`;
       await using terminal = new Started(["sh", "-c", line], { hasTerminal: true });
       await terminal.printed(/runs/);

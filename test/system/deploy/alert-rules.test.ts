@@ -2,10 +2,10 @@
 // @module-tag deploy
 // @module-tag needs/processes
 
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { runCommand } from "../../support/run-command.ts";
 import { missingOf, promtool } from "../../support/tools.ts";
@@ -337,8 +337,7 @@ test("every alert rule has a case", async () => {
 test.skipIf(missing !== "")(
   `every alert fires with its summary, and not in the closest healthy situation${missing}`,
   async () => {
-    const directory = await mkdtemp(join(tmpdir(), "promtool-"));
-    onTestFinished(() => rm(directory, { recursive: true }));
+    await using directory = await mkdtempDisposable(join(tmpdir(), "promtool-"));
     const rules = await readRules();
     const tests = CASES.flatMap(({ alert, firing, summary, quiet, labels = LABELS[alert] }) => {
       const alertname = `Conclave${alert}`;
@@ -353,7 +352,7 @@ test.skipIf(missing !== "")(
       };
       return [check(firing, [{ exp_labels, exp_annotations: { summary } }]), check(quiet, [])];
     });
-    const file = join(directory, "test.json");
+    const file = join(directory.path, "test.json");
     await writeFile(
       file,
       JSON.stringify({ rule_files: [RULES], evaluation_interval: "1m", tests }),

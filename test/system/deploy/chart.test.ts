@@ -2,10 +2,10 @@
 // @module-tag needs/processes
 
 import { readFileSync, writeFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { generatedFiles } from "../../../examples/deploy/generate.mjs";
 import { runCommand } from "../../support/run-command.ts";
@@ -257,9 +257,8 @@ describe.skipIf(!helm.present)(`the chart${missingOf([helm])}`, { timeout: TIMEO
       expect(selected).toMatchObject([
         { spec: { ports: expect.arrayContaining([{ name: "metrics", port: 2381 }]) } },
       ]);
-      const directory = await mkdtemp(join(tmpdir(), "promtool-"));
-      onTestFinished(() => rm(directory, { recursive: true }));
-      const file = join(directory, "rules.json");
+      await using directory = await mkdtempDisposable(join(tmpdir(), "promtool-"));
+      const file = join(directory.path, "rules.json");
       writeFileSync(file, JSON.stringify(spec));
       expect(
         await runCommand(promtool.path, ["check", "rules", file], { timeoutMs: TIMEOUT_MS }),

@@ -2,10 +2,10 @@
 // @module-tag deploy
 // @module-tag needs/processes
 
-import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, mkdtempDisposable, readdir, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePorts } from "../../support/free-ports.ts";
 import { RunningCommand, runCommand } from "../../support/run-command.ts";
 import { conclaveServer, missingOf, rclone } from "../../support/tools.ts";
@@ -18,9 +18,8 @@ test.skipIf(missing !== "")(
   `restore-backup finds a file that was copied from another bucket into the pod${missing}`,
   { timeout: TIMEOUT_MS },
   async () => {
-    const directory = await mkdtemp(join(tmpdir(), "conclave-restore-"));
-    onTestFinished(() => rm(directory, { recursive: true, force: true }));
-    const pathOf = (...names: readonly string[]) => join(directory, ...names);
+    await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-restore-"));
+    const pathOf = (...names: readonly string[]) => join(directory.path, ...names);
     for (const name of ["bin", "backups", "first-bucket", "second-bucket"]) {
       await mkdir(pathOf(name));
     }

@@ -3,7 +3,7 @@
 // @module-tag needs/processes
 
 /** Runs the gauge and the rule that the manual gives for an election without a leader. */
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client } from "@conclave/client";
@@ -71,9 +71,8 @@ test.skipIf(missing !== "")(
       scenario(true, `${leader} ${lost}x8`, `${standby}x9`),
       scenario(true, `${leader} stale`, `${standby} stale`),
     ];
-    const directory = await mkdtemp(join(tmpdir(), "promtool-"));
-    onTestFinished(() => rm(directory, { recursive: true }));
-    const [rules, file] = [join(directory, "rules.yaml"), join(directory, "test.json")];
+    await using directory = await mkdtempDisposable(join(tmpdir(), "promtool-"));
+    const [rules, file] = [join(directory.path, "rules.yaml"), join(directory.path, "test.json")];
     await writeFile(rules, blocksIn(PAGE, "yaml").find((block) => block.includes("billing"))!);
     await writeFile(
       file,

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runCommand } from "../../support/run-command.ts";
@@ -68,26 +68,22 @@ export class Evaluation {
         },
       ],
     };
-    const directory = await mkdtemp(join(tmpdir(), "promtool-"));
-    try {
-      for (const [at, text] of rules.entries()) {
-        await writeFile(join(directory, `rules-${at}.yml`), text);
-      }
-      await writeFile(join(directory, "test.yml"), JSON.stringify(test)); // JSON is valid YAML
-      const args = ["test", "rules", join(directory, "test.yml")];
-      const { code, stdout, stderr } = await runCommand(promtool.path, args, {
-        timeoutMs: 120_000,
-      });
-      const output = `${stdout}${stderr}`;
-      const failures = [...output.matchAll(/expr: "((?:[^"\\]|\\.)*)"/g)].map(([, text]) => text);
-      const places = questions.flatMap(({ expr }, at) =>
-        failures.includes(JSON.stringify(expr).slice(1, -1)) ? [at] : [],
-      );
-      if (code !== 0 && places.length === 0) throw new Error(output.slice(0, 4_000));
-      return new Set(places);
-    } finally {
-      await rm(directory, { recursive: true });
+    await using directory = await mkdtempDisposable(join(tmpdir(), "promtool-"));
+    for (const [at, text] of rules.entries()) {
+      await writeFile(join(directory.path, `rules-${at}.yml`), text);
     }
+    await writeFile(join(directory.path, "test.yml"), JSON.stringify(test)); // JSON is valid YAML
+    const args = ["test", "rules", join(directory.path, "test.yml")];
+    const { code, stdout, stderr } = await runCommand(promtool.path, args, {
+      timeoutMs: 120_000,
+    });
+    const output = `${stdout}${stderr}`;
+    const failures = [...output.matchAll(/expr: "((?:[^"\\]|\\.)*)"/g)].map(([, text]) => text);
+    const places = questions.flatMap(({ expr }, at) =>
+      failures.includes(JSON.stringify(expr).slice(1, -1)) ? [at] : [],
+    );
+    if (code !== 0 && places.length === 0) throw new Error(output.slice(0, 4_000));
+    return new Set(places);
   }
 }
 

@@ -2,11 +2,11 @@
 // @module-tag monitoring
 // @module-tag needs/processes
 
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { runCommand } from "../../support/run-command.ts";
 import { missingOf, promtool } from "../../support/tools.ts";
 import { startRegistry } from "./support.ts";
@@ -73,8 +73,7 @@ function scenario(
 test.skipIf(missing !== "")(
   `alerts fire for a service without healthy instances, and not for a short gap${missing}`,
   async () => {
-    const directory = await mkdtemp(join(tmpdir(), "promtool-"));
-    onTestFinished(() => rm(directory, { recursive: true }));
+    await using directory = await mkdtempDisposable(join(tmpdir(), "promtool-"));
     const tests = [
       scenario("2 2 0 0 0 0 1x9", { "1m": null, "3m": null, "5m": "Unavailable", "7m": null }),
       scenario("2 2 stale", { "3m": null, "5m": "Gone", "60m": "Gone", "90m": null }),
@@ -82,7 +81,7 @@ test.skipIf(missing !== "")(
       // The cluster is down, which has its own alerts.
       scenario("2 2 stale", { "10m": null }, "1 1 stale"),
     ];
-    const file = join(directory, "test.json");
+    const file = join(directory.path, "test.json");
     await writeFile(
       file,
       JSON.stringify({ rule_files: [RULES], evaluation_interval: "1m", tests }),

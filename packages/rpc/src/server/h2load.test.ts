@@ -3,7 +3,7 @@
 
 // Checks the responses to a third-party client under load, as in the benchmark. Skipped if h2load is not installed.
 import { execFile, execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -24,8 +24,8 @@ function hasH2load(): boolean {
 test.skipIf(!hasH2load())(
   "20,000 echoes over 4 connections of 100 streams, none fails (needs h2load)",
   async () => {
-    const directory = mkdtempSync(join(tmpdir(), "conclave-h2load-"));
-    const body = join(directory, "body");
+    using directory = mkdtempDisposableSync(join(tmpdir(), "conclave-h2load-"));
+    const body = join(directory.path, "body");
     writeFileSync(body, message("x".repeat(300)));
     let calls = 0;
     const server = createRpcServer().unary("/t.S/Echo", (call, bytes) => {
@@ -45,7 +45,6 @@ test.skipIf(!hasH2load())(
     } finally {
       server.close();
       listener.close();
-      rmSync(directory, { recursive: true });
     }
   },
 );

@@ -2,7 +2,7 @@
 // @module-tag needs/node
 // @module-tag slow
 
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtempDisposable, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -16,13 +16,12 @@ import {
   Watch,
   WatchRequest,
 } from "@conclave/wire";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { bytes, runningMember } from "../testing/running-member.ts";
 
 test("the audit log records writes and denied requests with their users, and no secrets", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-audit-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const auditLog = join(directory, "audit.log");
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-audit-"));
+  const auditLog = join(directory.path, "audit.log");
   const { call, channel, server } = await runningMember({ auditLog, bcryptCost: 4 });
   for (const name of ["root", "shop"]) {
     await call(Auth.UserAdd, { name, password: "s3cret" });
@@ -89,9 +88,8 @@ test("the audit log records writes and denied requests with their users, and no 
 });
 
 test("the audit log names the user of a denied administrative request, and the subject of every line", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-audit-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const auditLog = join(directory, "audit.log");
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-audit-"));
+  const auditLog = join(directory.path, "audit.log");
   const { call, channel, server } = await runningMember({ auditLog, bcryptCost: 4 });
   for (const name of ["root", "shop"]) {
     await call(Auth.UserAdd, { name, password: "s3cret" });
@@ -157,9 +155,8 @@ test("the audit log names the user of a denied administrative request, and the s
 });
 
 test("a write is logged once even if its response is sent in pieces or dropped", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-audit-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const auditLog = join(directory, "audit.log");
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-audit-"));
+  const auditLog = join(directory.path, "audit.log");
   const { call, server } = await runningMember({ auditLog, maxResponseBytes: 4_500_000 });
   const value = new Uint8Array(1_000_000);
   for (const key of ["a1", "a2", "a3", "a4", "a5"]) await call(KV.Put, { key: bytes(key), value });

@@ -3,7 +3,7 @@
 // @module-tag slow
 
 import { generateKeyPairSync } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, mkdtempDisposable, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Status } from "@conclave/base";
@@ -188,9 +188,8 @@ test("listing leases requires read access to all their keys", async () => {
 });
 
 test("signed tokens are accepted by every member that has the key", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-jwt-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const file = join(directory, "key.pem");
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-jwt-"));
+  const file = join(directory.path, "key.pem");
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   await writeFile(file, privateKey.export({ type: "pkcs8", format: "pem" }));
   const authToken = `jwt,sign-method=PS256,priv-key=${file},ttl=1m`;

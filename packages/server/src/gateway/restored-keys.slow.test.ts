@@ -3,10 +3,10 @@
 // @module-tag needs/processes
 // @module-tag ci
 
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { type RunningServer, startServer } from "../lifecycle/server.ts";
 import { runConclave } from "../testing/run-conclave.ts";
 import { IN_MEMORY } from "../testing/running-member.ts";
@@ -15,9 +15,11 @@ const ask = ({ clientUrls }: RunningServer, path: string, init?: RequestInit) =>
   fetch(`${clientUrls[0]}/v3/text/keys/${path}`, init);
 
 test.each(["PUT", "DELETE"])("a wait fails if a restore has taken back a %s", async (method) => {
-  const directory = await mkdtemp(join(tmpdir(), "restored-keys-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const [backup, dataDirectory] = [join(directory, "backup.db"), join(directory, "member")];
+  await using directory = await mkdtempDisposable(join(tmpdir(), "restored-keys-"));
+  const [backup, dataDirectory] = [
+    join(directory.path, "backup.db"),
+    join(directory.path, "member"),
+  ];
   await using first = await startServer(IN_MEMORY);
   await ask(first, "key", { method: "PUT", body: "good" });
   await runConclave("snapshot", "save", backup, "--endpoints", first.clientUrls[0]!);

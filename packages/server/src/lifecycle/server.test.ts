@@ -3,7 +3,7 @@
 // @module-tag needs/node
 // @module-tag slow
 
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, mkdtempDisposable, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Status } from "@conclave/base";
@@ -48,9 +48,8 @@ test("an option that depends on a missing one is a TypeError", async () => {
 });
 
 test("a CA that leaves a URL open is named in the log, or without one in a process warning", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-ca-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const trustedCaFile = join(directory, "ca.crt");
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-ca-"));
+  const trustedCaFile = join(directory.path, "ca.crt");
   await writeFile(trustedCaFile, (await createAuthority({ commonName: "a CA", days: 30 })).cert);
   const options = {
     ...FREE_PORTS,

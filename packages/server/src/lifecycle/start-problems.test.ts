@@ -1,18 +1,17 @@
 // @module-tag membership
 // @module-tag needs/node
 
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { resolveAsFarAsPossible } from "../config/resolve.ts";
 import { startServer } from "./server.ts";
 import { findStartProblems } from "./start-problems.ts";
 
 test("ports in use, unusable files and a locked directory are reported together", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-problems-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  const [dataDirectory, caFile] = [join(directory, "data"), join(directory, "ca.pem")];
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-problems-"));
+  const [dataDirectory, caFile] = [join(directory.path, "data"), join(directory.path, "ca.pem")];
   await writeFile(caFile, "no certificate");
   const listenPeerUrls = ["http://127.0.0.1:0"];
   await using other = await startServer({
@@ -24,13 +23,13 @@ test("ports in use, unusable files and a locked directory are reported together"
     dataDirectory,
     listenClientUrls: other.clientUrls.map((url) => url.replace("http:", "https:")),
     listenPeerUrls,
-    certFile: join(directory, "missing.crt"),
-    keyFile: join(directory, "missing.key"),
+    certFile: join(directory.path, "missing.crt"),
+    keyFile: join(directory.path, "missing.key"),
     trustedCaFile: caFile,
   });
   expect(problems).toEqual([]);
   const found = await findStartProblems(config, options, true);
-  expect(found.map(({ message }) => message.replaceAll(directory, ""))).toEqual([
+  expect(found.map(({ message }) => message.replaceAll(directory.path, ""))).toEqual([
     expect.stringMatching(
       /^certFile cannot be read: ENOENT.*; keyFile cannot be read: ENOENT.*; trustedCaFile contains no CA/,
     ),

@@ -4,7 +4,7 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, mkdtempDisposable, readFile, rm, writeFile } from "node:fs/promises";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -63,9 +63,8 @@ test.each([
 });
 
 test("a socket file left by a killed member does not prevent the next start", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-listener-"));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  const host = join(directory, "member");
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-listener-"));
+  const host = join(directory.path, "member");
   const unix = { scheme: "unix", host, port: 1, text: `unix://${host}:1` } as const;
   const listen = `require("node:net").createServer().listen("${host}:1", () => process.kill(process.pid, "SIGKILL"))`;
   spawnSync(process.execPath, ["-e", listen]);

@@ -2,7 +2,7 @@
 // @module-tag needs/node
 
 import { X509Certificate } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -13,11 +13,10 @@ import { createAuthority, issueCertificate } from "./issue-certificate.ts";
 import { TlsCertificate } from "./tls-certificate.ts";
 
 test("the log warns 14 days before a certificate expires, and again when it has expired", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-tls-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-tls-"));
   const authority = await createAuthority({ commonName: "an authority", days: 365 });
   const own = await issueCertificate(authority, { commonName: "m1", hosts: [], days: 365 });
-  const [certFile, keyFile] = [join(directory, "m1.crt"), join(directory, "m1.key")];
+  const [certFile, keyFile] = [join(directory.path, "m1.crt"), join(directory.path, "m1.key")];
   await writeFile(certFile, own.cert);
   await writeFile(keyFile, own.key);
   const { peerTls } = resolveServerConfig({ peerCertFile: certFile, peerKeyFile: keyFile });
@@ -36,14 +35,13 @@ test("the log warns 14 days before a certificate expires, and again when it has 
 });
 
 test("only certificates with an allowed name are accepted", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-tls-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-tls-"));
   const authority = await createAuthority({ commonName: "an authority", days: 1 });
   const issue = (commonName: string, ...hosts: readonly string[]) =>
     issueCertificate(authority, { commonName, hosts, days: 1 });
   const own = await issue("m1", "m1.example.org");
   const [certFile, keyFile, caFile] = ["m1.crt", "m1.key", "ca.crt"].map((name) =>
-    join(directory, name),
+    join(directory.path, name),
   );
   await writeFile(certFile!, own.cert);
   await writeFile(keyFile!, own.key);
@@ -72,11 +70,10 @@ test("only certificates with an allowed name are accepted", async () => {
 });
 
 test("a truncated CA certificate prevents the start, and does not replace intact files", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-tls-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-tls-"));
   const authority = await createAuthority({ commonName: "an authority", days: 365 });
   const own = await issueCertificate(authority, { commonName: "m1", hosts: [], days: 365 });
-  const [pairFile, caFile] = [join(directory, "m1.pem"), join(directory, "ca.crt")];
+  const [pairFile, caFile] = [join(directory.path, "m1.pem"), join(directory.path, "ca.crt")];
   await writeFile(pairFile, own.cert + own.key);
   await writeFile(caFile, authority.cert);
   const files = { peerCertFile: pairFile, peerKeyFile: pairFile, peerTrustedCaFile: caFile };

@@ -1,7 +1,7 @@
 // @module-tag network
 // @module-tag needs/node
 
-import { cp, mkdtemp, readdir, realpath, rm, symlink } from "node:fs/promises";
+import { cp, mkdtempDisposable, readdir, realpath, symlink } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -26,10 +26,10 @@ async function programWithItsOwnGrpc(directory: string): Promise<string> {
 }
 
 test("the resolver is also registered in the program's own copy of grpc-js", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "own-grpc-"));
+  await using directory = await mkdtempDisposable(join(tmpdir(), "own-grpc-"));
   const [, main] = process.argv;
   try {
-    process.argv[1] = await programWithItsOwnGrpc(directory);
+    process.argv[1] = await programWithItsOwnGrpc(directory.path);
     const theirs = createRequire(process.argv[1])("@grpc/grpc-js");
     expect(theirs.experimental).not.toBe(own.experimental);
     registerGrpcResolver({} as Client, { scheme: "linked" });
@@ -40,6 +40,5 @@ test("the resolver is also registered in the program's own copy of grpc-js", asy
     }
   } finally {
     process.argv[1] = main!;
-    await rm(directory, { recursive: true });
   }
 });

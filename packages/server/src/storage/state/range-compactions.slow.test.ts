@@ -1,7 +1,7 @@
 // @module-tag storage
 // @module-tag needs/cpu
 
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, mkdtempDisposable, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ByteString, systemClock } from "@conclave/base";
@@ -14,10 +14,9 @@ const VALUE = Buffer.alloc(4 * 1024 * 1024, "v");
 const WRITES_MAX = 150;
 
 test("a compaction of a range ends although leases and revisions are written at full speed", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "conclave-compaction-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
+  await using directory = await mkdtempDisposable(join(tmpdir(), "conclave-compaction-"));
   const options = { clock: systemClock(), onFatal: () => {} };
-  const store = await LevelStore.open(directory, options);
+  const store = await LevelStore.open(directory.path, options);
   let revision = 0;
   const write = (): Promise<unknown> => {
     revision += 1;
@@ -34,12 +33,12 @@ test("a compaction of a range ends although leases and revisions are written at 
   while (!hasEnded && revision < WRITES_MAX) await write();
   await compaction;
   await store.close();
-  const rounds = (await readFile(join(directory, "LOG"), "latin1")).match(
+  const rounds = (await readFile(join(directory.path, "LOG"), "latin1")).match(
     /Manual compaction at level-0/g,
   );
   // The tables from before the start, that of a write in flight, the later ones, and a round that finds nothing.
   expect(rounds?.length).toBeLessThanOrEqual(4);
-  const reopened = await LevelStore.open(directory, options);
+  const reopened = await LevelStore.open(directory.path, options);
   expect(reopened.appliedIndex).toBe(revision);
   await reopened.close();
 }, 120_000);
