@@ -8,5 +8,6 @@ export function escaped(text: string): string {
 
 /** Like {@link escaped}, but keeps line breaks and tabs. */
 export function escapedLines(text: string): string {
+  if (/^[ -~]*$/.test(text)) return text; // Every lock whose signal was used ends with an error.
   return text.replace(/[^\r\n\t]+|\r(?!\n)/g, escaped);
 }

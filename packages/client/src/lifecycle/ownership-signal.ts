@@ -7,6 +7,22 @@ const { prototype } = AbortSignal;
 const abortedOf = Object.getOwnPropertyDescriptor(prototype, "aborted")!.get!;
 const reasonOf = Object.getOwnPropertyDescriptor(prototype, "reason")!.get!;
 
+const CHECK = Symbol("check");
+type CheckedSignal = AbortSignal & { readonly [CHECK]: () => void };
+
+const checked = (read: () => unknown) =>
+  function (this: CheckedSignal): unknown {
+    this[CHECK]();
+    return read.call(this);
+  };
+
+/** All signals share it. V8 would keep one with accessors of its own as a slow dictionary. */
+const CHECKED_PROTOTYPE: object = Object.create(prototype, {
+  aborted: { get: checked(abortedOf) },
+  reason: { get: checked(reasonOf) },
+  throwIfAborted: { value: checked(prototype.throwIfAborted) },
+});
+
 /** `fetch` leaves a listener until its request is collected. The name varies within Node 26. */
 const FETCH_LISTENERS: ReadonlySet<string> = new Set(["abort", "abortSignalFollowers"]);
 
@@ -78,16 +94,11 @@ export class OwnershipSignal implements Disposable {
     if (this.#controller !== null) return this.#controller.signal;
     this.#controller = new AbortController();
     const { signal } = this.#controller;
-    const checked = (read: () => unknown) => (): unknown => {
+    const check = (): void => {
       this.#check();
       if (this.#makeReason !== null) this.#wasAbortSeen = true;
-      return read.call(signal);
     };
-    Object.defineProperties(signal, {
-      aborted: { get: checked(abortedOf) },
-      reason: { get: checked(reasonOf) },
-      throwIfAborted: { value: checked(prototype.throwIfAborted) },
-    });
+    Object.setPrototypeOf(signal, CHECKED_PROTOTYPE)[CHECK] = check;
     if (this.#makeReason !== null) this.#dispatch(this.#controller, this.#makeReason());
     return signal;
   }

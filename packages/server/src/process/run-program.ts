@@ -6,7 +6,7 @@ export async function runProgram(run: (host: ProcessHost) => Promise<number>): P
   hideSecrets(process.argv.slice(2));
   const exitCode = await run(processHost());
   // Node waits for a name lookup even in process.exit, which can take seconds to time out.
-  if (process.getActiveResourcesInfo?.().includes("GetAddrInfoReqWrap")) {
+  if (process.getActiveResourcesInfo().includes("GetAddrInfoReqWrap")) {
     const args = [process.execPath, "-e", `process.exit(${exitCode})`];
     process.once("exit", () => process.execve?.(process.execPath, args, {}));
   }

@@ -543,6 +543,15 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.#state = state;
   }
 
+  /** The stack of an ordinary release tells nothing, and costs a sixth of the lock. @internal */
+  protected override reasonOfEnd(): ConclaveError {
+    const { stackTraceLimit } = Error;
+    if (this.#state.kind === "released") Reflect.set(Error, "stackTraceLimit", 0);
+    const reason = super.reasonOfEnd();
+    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+    return reason;
+  }
+
   /** @internal */
   protected endError(outcome: Outcome): ConclaveError {
     const state = this.#state;

@@ -187,10 +187,15 @@ export abstract class Ownership {
   /** Aborts both signals. Requires: {@link endError} knows why. @internal */
   protected markEnded(): void {
     this.#hasEnded = true;
-    const makeReason = () => this.endError("unknown");
+    const makeReason = () => this.reasonOfEnd();
     this.#stopped.abort(makeReason);
     this.#ended.abort(makeReason);
     this.#over.abort(makeReason);
+  }
+
+  /** The reason of its signals. @internal */
+  protected reasonOfEnd(): ConclaveError {
+    return this.endError("unknown");
   }
 
   /** Whether the server still has its keys. @internal */
