@@ -128,6 +128,7 @@ export class Channel implements Caller, CallOwner {
     this.#table = table;
     this.members = {
       table,
+      atTurnEnd,
       hasUnsentWrites: () => {
         for (const call of this.#pending) if (isPatient(call)) return true;
         return false;

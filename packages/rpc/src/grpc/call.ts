@@ -298,6 +298,8 @@ export interface Members {
   };
   /** Called when the reachability changes. It must not make calls. */
   onReachability?: () => void;
+  /** Calls back at the end of this turn. The calls that it makes are still written in that turn. */
+  atTurnEnd(callback: () => void): void;
   /** Whether a call that cannot be repeated waits for a connection, or for room on one. */
   hasUnsentWrites(): boolean;
   /** Whether large messages are in transit on the connection of an endpoint. */

@@ -325,6 +325,13 @@ export class Transport {
     return this.#caller.members;
   }
 
+  /** Calls back just before the requests of this turn are written, and in time to add to them. */
+  atTurnEnd(callback: () => void): void {
+    const { members } = this;
+    if (members === undefined) queueMicrotask(callback);
+    else outsideBody(() => members.atTurnEnd(callback));
+  }
+
   /** Whether it is known that no member serves. Never true for a custom transport. */
   get isDisconnected(): boolean {
     return this.members?.table.reachability === "disconnected";

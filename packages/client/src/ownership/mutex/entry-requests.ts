@@ -26,9 +26,11 @@ import {
   hasEntryKey,
   type QueueView,
   queuePrefix,
+  SHARED_VALUE_START,
   type View,
 } from "./order.ts";
 import { incompleteResponse, TxnBatcher } from "./txn-batcher.ts";
+import { viewAmongReaders } from "./views-without-read.ts";
 
 /** An entry with a larger value is not batched, so that a batch stays small. */
 const BATCHED_VALUE_BYTES_MAX = 4_096;
@@ -58,8 +60,9 @@ export class EntryRequests {
 
   constructor(context: ClientContext) {
     this.#context = context;
-    this.#creations = new TxnBatcher(context.transport);
     this.#deletions = new TxnBatcher(context.transport, { hasPriority: true });
+    // A `try` that overtook a release of the same turn would find the lock taken.
+    this.#creations = new TxnBatcher(context.transport, { earlier: this.#deletions });
   }
 
   /**
@@ -79,8 +82,7 @@ export class EntryRequests {
     const value = bytesToSend(entry.value);
     const compare = keys.map((key) => createdAt(key, 0));
     for (const condition of conditions) compare.push(...condition.requests(namespace));
-    const success: RequestOpInit[] = [];
-    for (const name of names) success.push(...readsOf(namespace.rangeOf(queuePrefix(name)), claim));
+    const success = this.#queueReads(entry);
     // The entry's own key shows whether an earlier request created it. The queues show a `try`
     // whether the lock is taken.
     const failure: RequestOpInit[] = [{ requestRange: { key: keys[0] } }];
@@ -95,17 +97,28 @@ export class EntryRequests {
       : this.#creations.sendAlone(request, signal, extendedTimeoutMs);
   }
 
+  #queueReads({ names, claim }: StoredEntry): RequestOpInit[] {
+    const { namespace } = this.#context;
+    const reads: RequestOpInit[] = [];
+    for (const name of names) reads.push(...readsOf(namespace.rangeOf(queuePrefix(name)), claim));
+    return claim.kind === "shared" && names.length === 1 ? [unlessOnlyReaders(reads[0]!)] : reads;
+  }
+
   /** Interprets the response to {@link create}. @throws ConclaveError PROTOCOL */
   resultOf({ names, claim }: StoredEntry, response: TxnResponse): Created {
+    const nested = response.responses[0]?.responseTxn;
     const revision = response.header?.revision ?? 0;
     const rangeAt = (at: number): RangeResult => {
-      const range = response.responses[at]?.responseRange;
+      const range = (nested ?? response).responses[at]?.responseRange;
       if (range == null) throw incompleteResponse();
       return rangeResult(this.#context.namespace, range, revision);
     };
     if (!response.succeeded) {
       const others = response.responses.slice(1).flatMap((_, at) => rangeAt(at + 1).items);
       return { createRevision: rangeAt(0).items[0]?.createRevision ?? 0, view: null, others };
+    }
+    if (nested?.succeeded) {
+      return { createRevision: revision, view: viewAmongReaders(revision), others: [] };
     }
     // A claim for permits has one name, and reads its queue twice.
     const queues = names.map((_, at) =>
@@ -178,6 +191,24 @@ function readsOf({ key, rangeEnd }: KeyRange, claim: Claim): readonly RequestOpI
   });
   const newest = read(decidingCount(claim), SortOrder.DESCEND);
   return keysOnly ? [newest] : [read(FRONT_MAX, SortOrder.ASCEND), newest];
+}
+
+const SHARED_VALUES_ABOVE = new TextEncoder().encode(SHARED_VALUE_START);
+const SHARED_VALUES_BELOW = Uint8Array.of(...SHARED_VALUES_ABOVE, 0xff);
+
+/**
+ * Makes the read of a queue only if that has anything but shared claims, or nothing. Otherwise each
+ * reader would receive the entries of all others. Several names would exceed the operations that a
+ * transaction may nest.
+ */
+function unlessOnlyReaders(read: RequestOpInit): RequestOpInit {
+  const { key, rangeEnd } = read.requestRange!;
+  const values = { key, rangeEnd, target: CompareTarget.VALUE };
+  const compare = [
+    { ...values, result: CompareResult.GREATER, value: SHARED_VALUES_ABOVE },
+    { ...values, result: CompareResult.LESS, value: SHARED_VALUES_BELOW },
+  ];
+  return { requestTxn: { compare, failure: [read] } };
 }
 
 export function queueOf({ items, more, count }: RangeResult): QueueView {

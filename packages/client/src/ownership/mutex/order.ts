@@ -37,6 +37,12 @@ export function claimFields(claim: Claim): Readonly<Record<string, unknown>> {
 }
 
 /**
+ * How this SDK begins the value of a shared claim, so that the server can check for other claims by
+ * comparing values. A shared claim that begins otherwise only costs a read of the queue.
+ */
+export const SHARED_VALUE_START = '{"mode":"shared",';
+
+/**
  * The earlier entries, oldest first, of which at least one must go before `claim` is granted; empty
  * if it is granted. If several must all go, only the last is returned, so that a waiter watches one
  * key and wakes once (failure mode 16). For permits they are the last entries that leave too few.

@@ -1,6 +1,7 @@
 // @module-tag locks
 // @module-tag needs/node
 
+import { eventLoopTurn } from "@conclave/rpc";
 import { type TxnRequestInit, TxnResponse } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ConclaveError } from "../../support/errors/errors.ts";
@@ -21,16 +22,33 @@ function rig(errorOf: (size: number) => ConclaveError | null = () => null, isCon
       TxnResponse.encode({ header: { revision: sizes.length }, responses }),
     );
   };
-  const batcher = new TxnBatcher({ call, server: { isConclave } } as BatchTransport);
+  const atTurnEnd = eventLoopTurn();
+  const transport = { call, atTurnEnd, server: { isConclave } } as BatchTransport;
+  const batcher = new TxnBatcher(transport);
   const send = (...prefixes: (string | null)[]) =>
     Promise.all(prefixes.map((prefix) => batcher.send(part, prefix, signal)));
-  return { sizes, batcher, send };
+  return { sizes, transport, batcher, send };
 }
 
 test("concurrent transactions share requests of a limited size, and a single one is not nested", async () => {
   const { sizes, send } = rig();
   await send(...Array.from({ length: 2 * BATCH_MAX + 1 }, () => null));
   expect(sizes).toEqual([BATCH_MAX, BATCH_MAX, 0]);
+});
+
+test("transactions from separate callbacks of one turn share a request", async () => {
+  const { sizes, send } = rig();
+  const inOwnCallback = () => new Promise((resolve) => setImmediate(() => resolve(send(null))));
+  await Promise.all([inOwnCallback(), inOwnCallback(), inOwnCallback()]);
+  expect(sizes).toEqual([3]);
+});
+
+test("a request does not overtake the parts of the earlier batcher", async () => {
+  const { sizes, transport, batcher: earlier, send } = rig();
+  const later = new TxnBatcher(transport, { earlier });
+  await Promise.all([later.send(part, null, signal), send(null, null)]);
+  await Promise.all([send(null, null, null), later.sendAlone(part, signal)]);
+  expect(sizes).toEqual([2, 0, 3, 0]);
 });
 
 test("transactions on overlapping prefixes get different revisions, in the order of the calls", async () => {

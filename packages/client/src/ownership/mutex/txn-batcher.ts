@@ -11,10 +11,15 @@ import { isKind, isUncertain } from "../../support/runtime/retry.ts";
 export const BATCH_MAX = 16;
 assert(BATCH_MAX < DEFAULT_TXN_OPS_MAX, "a batch must fit one transaction");
 
-const RESOLVED = Promise.resolve();
-
-export interface BatchTransport extends Pick<Transport, "call"> {
+export interface BatchTransport extends Pick<Transport, "call" | "atTurnEnd"> {
   readonly server: { readonly isConclave: boolean };
+}
+
+interface BatchOptions {
+  /** Whether its requests pass those that wait in a burst. Default false. */
+  readonly hasPriority?: boolean;
+  /** No request overtakes the parts that this batcher has collected. */
+  readonly earlier?: TxnBatcher;
 }
 
 interface Part {
@@ -25,18 +30,21 @@ interface Part {
 }
 
 /**
- * Sends the writing transactions that concurrent tasks start at the same time as the nested transactions of one request. Nothing
- * waits for a timer: the request is sent by a microtask. The parts take effect at one revision, in order, and their conditions
- * see the store as it was before the first. etcd 3.4 does not check permissions in nested transactions, so only Conclave gets batches.
+ * Sends the writing transactions that tasks start in one turn of the event loop as the nested
+ * transactions of one request. That delays nothing, because the socket is written only at the end
+ * of the turn. The parts take effect at one revision, in order, and their conditions see the store
+ * as it was before the first. etcd 3.4 does not check permissions in nested transactions, so only
+ * Conclave gets batches.
  */
 export class TxnBatcher {
   readonly #transport: BatchTransport;
   readonly #hasPriority: boolean;
+  readonly #earlier: TxnBatcher | undefined;
   #parts: Part[] = [];
   #signal: AbortSignal | undefined;
 
-  /** @param hasPriority whether its requests pass those that wait in a burst */
-  constructor(transport: BatchTransport, { hasPriority = false } = {}) {
+  constructor(transport: BatchTransport, { hasPriority = false, earlier }: BatchOptions = {}) {
+    this.#earlier = earlier;
     this.#transport = transport;
     this.#hasPriority = hasPriority;
   }
@@ -51,8 +59,7 @@ export class TxnBatcher {
     const overlaps = prefix !== null && this.#parts.some((it) => isNested(it.prefix, prefix));
     if (overlaps || signal !== this.#signal || this.#parts.length === BATCH_MAX) this.#flush();
     this.#signal = signal;
-    // A promise, because queueMicrotask creates an async resource and costs several times as much.
-    if (this.#parts.length === 0) void RESOLVED.then(this.#flush);
+    if (this.#parts.length === 0) this.#transport.atTurnEnd(this.#flush);
     return new Promise((resolve, reject) => {
       this.#parts.push({ request, prefix, resolve, reject });
     });
@@ -64,6 +71,7 @@ export class TxnBatcher {
     signal: AbortSignal | undefined,
     extendedTimeoutMs?: number,
   ): Promise<TxnResponse> {
+    if (this.#earlier !== undefined) this.#earlier.#flush();
     const limits = {
       signal,
       timeoutMs: extendedTimeoutMs,
@@ -75,6 +83,7 @@ export class TxnBatcher {
   }
 
   readonly #flush = (): void => {
+    if (this.#parts.length === 0) return;
     const [parts, signal] = [this.#parts, this.#signal];
     this.#parts = [];
     if (parts.length > 1 && this.#transport.server.isConclave)

@@ -39,7 +39,7 @@ export function viewAfterDeletions(
  * Proof: that task's exclusive claim was granted, so every entry before it was gone, and `view`
  * shows no entry between the two. Its own key may still exist, but counts as gone: the task has
  * stopped, none of its guarded writes can still be applied, and its key is being deleted. This is
- * the only view that omits an entry that the server may still have.
+ * the only view that omits a conflicting entry that the server may still have.
  *
  * Requires: `previous` is the ticket of the newest entry ahead in `view`, or in an earlier view.
  */
@@ -58,6 +58,16 @@ export function viewAfterHandover(view: View, previous: { readonly state: string
  */
 export function viewAfterCreationInEmptyQueues(names: readonly string[], revision: number): View {
   return { revision, queues: names.map(() => ({ ahead: [], isWhole: true })) };
+}
+
+/**
+ * The view of a shared claim that was created at `revision`, in a queue of shared claims.
+ *
+ * Proof: the server checked in the same transaction that every value in the queue begins like that
+ * of a shared claim. The view omits those entries, because none of them blocks another.
+ */
+export function viewAmongReaders(revision: number): View {
+  return viewOfFirstEntry(revision);
 }
 
 /**

@@ -336,5 +336,7 @@ export function entryValue(
   }
   const requester = { host, pid, label: label == null ? undefined : String(label), owner };
   const several = names.length > 1 && { names };
-  return JSON.stringify({ ...requester, since, ...several, ...claimFields(claim) });
+  const fields = { ...requester, since, ...several, ...claimFields(claim) };
+  // See SHARED_VALUE_START.
+  return JSON.stringify(claim.kind === "shared" ? { ...claimFields(claim), ...fields } : fields);
 }
