@@ -3,8 +3,7 @@
  * packages, or all published ones, if their sources have changed. --install installs dependencies
  * first, and --types also generates declarations.
  */
-
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { Metafile } from "esbuild";
@@ -127,7 +126,7 @@ async function bundle(name: string, hasTypes: boolean, fingerprint: string) {
  */
 async function finish(name: string, dist: string) {
   const bundled = takeBundledFiles(dist);
-  const files = readdirSync(dist).filter((file) => !file.endsWith(".map"));
+  const files = readdirSync(dist).filter((file) => /\.c?[jt]s$/.test(file));
   for (const file of files) {
     const text = readFileSync(join(dist, file), "utf8").replace(
       /\/\/# sourceMappingURL=\S+\s*$/,
@@ -147,14 +146,15 @@ async function finish(name: string, dist: string) {
 }
 
 /**
- * Reads and removes esbuild's metafile.
+ * Reads and removes esbuild's metafiles.
  * @returns the absolute paths of the files whose code is in the build
  */
 function takeBundledFiles(dist: string): string[] {
-  const path = join(dist, "metafile-esm.json");
-  const { outputs }: Metafile = readJson(path);
-  rmSync(path);
-  return Object.values(outputs)
+  const paths = globSync("**/metafile-esm.json", { cwd: dist }).map((file) => join(dist, file));
+  const metafiles: Metafile[] = paths.map(readJson);
+  for (const path of paths) rmSync(path);
+  return metafiles
+    .flatMap(({ outputs }) => Object.values(outputs))
     .flatMap(({ inputs }) => Object.entries(inputs))
     .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
     .filter(([file]) => !PLUGIN_MODULE.test(file))

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -28,17 +28,13 @@ export function compilerOptions(): ts.CompilerOptions {
 
 /** The settings that `tsc --init` writes, with those for Node and for importing our sources. */
 export function newProjectOptions(): ts.CompilerOptions {
-  const cwd = mkdtempSync(join(tmpdir(), "conclave-tsc-"));
-  try {
-    const compiler = join(root, "node_modules/typescript/bin/tsc");
-    execFileSync(process.execPath, [compiler, "--init"], { cwd });
-    const { config } = ts.readConfigFile(join(cwd, "tsconfig.json"), ts.sys.readFile);
-    const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, root);
-    const forSources = { customConditions: ["conclave-source"], allowImportingTsExtensions: true };
-    return { ...options, types: ["node"], ...forSources };
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), "conclave-tsc-"));
+  const compiler = join(root, "node_modules/typescript/bin/tsc");
+  execFileSync(process.execPath, [compiler, "--init"], { cwd: directory.path });
+  const { config } = ts.readConfigFile(join(directory.path, "tsconfig.json"), ts.sys.readFile);
+  const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, root);
+  const forSources = { customConditions: ["conclave-source"], allowImportingTsExtensions: true };
+  return { ...options, types: ["node"], ...forSources };
 }
 
 /** Entry points that only other packages of this repository import. */
@@ -83,8 +79,7 @@ export function programWith(
     const text = files.get(file);
     if (text !== undefined) return ts.createSourceFile(file, text, target, true);
     const key = `${options.module} ${file}`;
-    if (!parsed.has(key)) parsed.set(key, getSourceFile(file, target));
-    return parsed.get(key);
+    return parsed.getOrInsertComputed(key, () => getSourceFile(file, target));
   };
   return ts.createProgram([...entries, ...files.keys()], options, host);
 }
@@ -102,7 +97,7 @@ export function publicSymbolsIn(
     for (const exported of checker.getExportsOfModule(module)) {
       const symbol =
         exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-      if (!found.has(symbol)) found.set(symbol, described(symbol, checker));
+      found.getOrInsertComputed(symbol, () => described(symbol, checker));
     }
   }
   return [...found.values()].flat();
