@@ -7,7 +7,7 @@
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { main, readJson, root } from "./commands.ts";
+import { CommandFailed, main, readJson, root } from "./commands.ts";
 import { GROUPS } from "./test-groups.ts";
 import { planOf } from "./test-plan.ts";
 import type { FileRecord } from "./test-summary.ts";
@@ -20,8 +20,9 @@ const SLOWEST_FILES = 12;
 const MINUTES_MAX = 60;
 
 /** Each run is the arguments of `npm test`, separated by spaces. */
-export function runsOf(words: readonly string[]): readonly string[] {
-  if (words[0]?.startsWith("--")) return [words.join(" ")];
+function runsOf(words: readonly string[]): readonly string[] {
+  if (words[0] === undefined) throw new CommandFailed("expected ci, release, a suite, or options");
+  if (words[0].startsWith("--")) return [words.join(" ")];
   return words.flatMap((word) => GROUPS[word] ?? `--suite ${word}`);
 }
 

@@ -1,6 +1,7 @@
 /** Uses the SDK, and blocks its event loop: `blocked-program.ts ENDPOINT OPTIONS SCENARIO MS`. */
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, readlinkSync, readSync } from "node:fs";
+import { createRequire } from "node:module";
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
 import { type Client, connect, createClient, type SessionOptions } from "@conclave/client";
 import { Redlock } from "@conclave/client/redlock";
@@ -8,7 +9,7 @@ import { blockThread } from "../../contract/client/block-thread.ts";
 import { RECIPE_USES } from "../../support/recipe-uses.ts";
 
 const [endpoint = "", options = "", scenario, blockMs] = process.argv.slice(2);
-export const client = await connect(endpoint, JSON.parse(options));
+const client = await connect(endpoint, JSON.parse(options));
 /** Long enough for the work to start on a busy machine. */
 const LIMIT_MS = 5_000;
 const block = (): void => blockThread(Number(blockMs));
@@ -187,12 +188,19 @@ async function price(): Promise<void> {
   report("afterwards");
 }
 
-/** Evaluates this program again, with its copy of the SDK, as a hot reload does. */
+/** Evaluates the SDK again, as a hot reload does. */
+function copyOfSdk(): { connect: typeof connect } {
+  const require = createRequire(import.meta.url);
+  for (const path of Object.keys(require.cache)) delete require.cache[path];
+  return require("@conclave/client");
+}
+
 async function reload(): Promise<void> {
   let threads = 0;
   process.on("worker", () => (threads += 1));
   const clients = [client];
-  for (const copy of [1, 2]) clients.push((await import(`${import.meta.url}?${copy}`)).client);
+  for (const sdk of [copyOfSdk(), copyOfSdk()])
+    clients.push(await sdk.connect(endpoint, JSON.parse(options)));
   assert.equal(new Set(clients.map(({ constructor: type }) => type)).size, 3);
   const locks = await Promise.all(clients.map((each, at) => each.locks.acquire(`${at}`)));
   await clients[0]!.close();
@@ -240,9 +248,8 @@ async function abandonJobs(): Promise<void> {
   await client.close({ grace: 0 });
 }
 
-const isReloaded = import.meta.url.includes("?");
 if (scenario === "abandon") await abandonJobs();
-else if (!isReloaded) {
+else {
   const [name, kind = ""] = scenario!.split(":");
   await {
     loss,

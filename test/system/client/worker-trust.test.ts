@@ -62,7 +62,7 @@ describe.skipIf(missing !== "")(`the standby thread${missing}`, () => {
     async (use) => {
       const ca = authority.ca.certFile;
       const flags = ["--allow-net", "--allow-read", "--allow-env", "--allow-sys=hostname,osUptime"];
-      const args = ["run", "--no-config", ...flags, program, server.clientUrls[0]!, use, "", ca];
+      const args = ["run", "--no-lock", ...flags, program, server.clientUrls[0]!, use, "", ca];
       const env = { DENO_CERT: ca, DENO_NO_UPDATE_CHECK: "1" };
       await using command = new RunningCommand(deno.path, args, { env });
       const { stdout, stderr } = await command.result(50_000);
