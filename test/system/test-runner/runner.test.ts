@@ -51,11 +51,7 @@ test(
     const first = await runPlanted(process.execPath, `${root}scripts/soak.ts`, ...args);
     expect(first.stdout.match(/^CONCLAVE_SEED=\d+/gm)).toEqual(["CONCLAVE_SEED=1"]);
     const [, rest = ""] = /^continue with: npm run soak -- (.*)$/m.exec(first.stdout) ?? [];
-    const second = await runPlanted(
-      process.execPath,
-      `${root}scripts/soak.ts`,
-      ...rest.split(" "),
-    );
+    const second = await runPlanted(process.execPath, `${root}scripts/soak.ts`, ...rest.split(" "));
     expect(second.stdout.match(/^CONCLAVE_SEED=\d+/gm)).toEqual(["CONCLAVE_SEED=2"]);
     expect(second.stdout).not.toContain("continue with");
     expect([first.code, second.code]).toEqual([0, 0]);
