@@ -8,12 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { readJson, root } from "./commands.ts";
+import { root } from "./commands.ts";
 import { notesOf } from "./release-texts.ts";
 
 const VERSION = "1.2.3";
 const COMMIT = "c0ffee";
-const { engines } = readJson(join(root, "package.json"));
 
 /** The shell commands with which stand-ins answer questions about what is published. */
 interface Views {
@@ -41,7 +40,7 @@ function runSteps({ publishCode = 0, pushCode = 0, ...views }: Views, version: s
   cpSync(join(root, "scripts"), join(folder, "scripts"), { recursive: true });
   writeFileSync(
     join(folder, "package.json"),
-    JSON.stringify({ name: "conclave", version, engines }),
+    JSON.stringify({ name: "conclave", version, type: "module" }),
   );
   mkdirSync(join(folder, ".cache/release"), { recursive: true });
   writeFileSync(join(folder, `.cache/release/conclave-${version}.tgz`), "");
