@@ -27,6 +27,29 @@ describeEachServer(
       expect(await client.kv.count({ prefix: "name-" })).toBe(0);
     });
 
+    test("a try does not overtake a release of the same turn", async () => {
+      const client = await clients.connect();
+      const lock = await client.locks.acquire("a");
+      const other = client.locks.acquire("b");
+      const releasing = lock.release();
+      const next = await client.locks.try("a");
+      // etcd may reorder the requests of one connection.
+      if (server.kind !== "etcd") expect(next).not.toBeNull();
+      await Promise.all([releasing, next?.release(), (await other).release()]);
+    });
+
+    test("only the reason of an ordinary release has no stack", async () => {
+      const client = await clients.connect();
+      const { stackTraceLimit } = Error;
+      const released = await client.locks.request("a", ({ signal }) => signal);
+      const lost = await client.locks.acquire("a");
+      await client.kv.delete(lost.key);
+      await lost.until();
+      const hasStack = ({ reason }: AbortSignal) => /\n +at /.test(reason.stack);
+      expect([hasStack(released), hasStack(lost.signal)]).toEqual([false, true]);
+      expect(Error.stackTraceLimit).toBe(stackTraceLimit);
+    });
+
     test("a free lock creates at most 31 promises", async () => {
       const { client } = await clients.connectTimeless();
       const body = async () => {};

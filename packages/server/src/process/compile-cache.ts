@@ -5,7 +5,8 @@
  */
 export function maybeCacheCompiledCode({ XDG_CACHE_HOME, HOME }: NodeJS.ProcessEnv): void {
   const owned = XDG_CACHE_HOME || HOME;
-  if (!owned?.startsWith("/")) return;
+  // Deno has its own cache, and would ask for permission to read the directory.
+  if (!owned?.startsWith("/") || process.versions.deno !== undefined) return;
   try {
     const { uid, mode } = process.getBuiltinModule("node:fs").statSync(owned);
     if (uid !== process.geteuid?.() || (mode & 0o022) !== 0) return;
