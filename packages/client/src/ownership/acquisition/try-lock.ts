@@ -13,7 +13,7 @@ import { Backoff } from "../../support/runtime/retry.ts";
 import { LastChecks } from "../holds/last-check.ts";
 import { deleteIfSame, PendingReleases } from "../mutex/cleanup.ts";
 import { nobodyIn } from "../mutex/entry.ts";
-import { queueOf } from "../mutex/entry-requests.ts";
+import { EntryRequests, queueOf } from "../mutex/entry-requests.ts";
 import { isKeyOf, keyTextOf, longerNameError } from "../mutex/longer-names.ts";
 import type { Entry } from "../mutex/mutex.ts";
 import {
@@ -47,6 +47,7 @@ export async function createIfFree(entry: Entry, signal: AbortSignal): Promise<b
     await orAborted(waitAtMost(clock, DELETION_WAIT_MS, Promise.all(revocations)), signal);
   }
   if (entry.claim.kind === "exclusive") {
+    entry.context.singleton(EntryRequests).sendDeletions();
     const { createRevision, others } = await entry.create(signal, entry.names.map(nobodyIn));
     if (createRevision > 0) return true;
     if (isTaken(entry, others)) return false;

@@ -60,9 +60,8 @@ export class EntryRequests {
 
   constructor(context: ClientContext) {
     this.#context = context;
+    this.#creations = new TxnBatcher(context.transport);
     this.#deletions = new TxnBatcher(context.transport, { hasPriority: true });
-    // A `try` that overtook a release of the same turn would find the lock taken.
-    this.#creations = new TxnBatcher(context.transport, { earlier: this.#deletions });
   }
 
   /**
@@ -95,6 +94,11 @@ export class EntryRequests {
     return isSmall && extendedTimeoutMs === undefined
       ? this.#creations.send(request, queuePrefix(names[0]!), signal)
       : this.#creations.sendAlone(request, signal, extendedTimeoutMs);
+  }
+
+  /** A `try` that overtook a release of the same turn would find the lock taken. */
+  sendDeletions(): void {
+    this.#deletions.flush();
   }
 
   #queueReads({ names, claim }: StoredEntry): RequestOpInit[] {

@@ -27,7 +27,7 @@ function rig(errorOf: (size: number) => ConclaveError | null = () => null, isCon
   const batcher = new TxnBatcher(transport);
   const send = (...prefixes: (string | null)[]) =>
     Promise.all(prefixes.map((prefix) => batcher.send(part, prefix, signal)));
-  return { sizes, transport, batcher, send };
+  return { sizes, batcher, send };
 }
 
 test("concurrent transactions share requests of a limited size, and a single one is not nested", async () => {
@@ -41,14 +41,6 @@ test("transactions from separate callbacks of one turn share a request", async (
   const inOwnCallback = () => new Promise((resolve) => setImmediate(() => resolve(send(null))));
   await Promise.all([inOwnCallback(), inOwnCallback(), inOwnCallback()]);
   expect(sizes).toEqual([3]);
-});
-
-test("a request does not overtake the parts of the earlier batcher", async () => {
-  const { sizes, transport, batcher: earlier, send } = rig();
-  const later = new TxnBatcher(transport, { earlier });
-  await Promise.all([later.send(part, null, signal), send(null, null)]);
-  await Promise.all([send(null, null, null), later.sendAlone(part, signal)]);
-  expect(sizes).toEqual([2, 0, 3, 0]);
 });
 
 test("transactions on overlapping prefixes get different revisions, in the order of the calls", async () => {

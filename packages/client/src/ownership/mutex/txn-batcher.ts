@@ -15,13 +15,6 @@ export interface BatchTransport extends Pick<Transport, "call" | "atTurnEnd"> {
   readonly server: { readonly isConclave: boolean };
 }
 
-interface BatchOptions {
-  /** Whether its requests pass those that wait in a burst. Default false. */
-  readonly hasPriority?: boolean;
-  /** No request overtakes the parts that this batcher has collected. */
-  readonly earlier?: TxnBatcher;
-}
-
 interface Part {
   readonly request: TxnRequestInit;
   readonly prefix: string | null;
@@ -39,12 +32,11 @@ interface Part {
 export class TxnBatcher {
   readonly #transport: BatchTransport;
   readonly #hasPriority: boolean;
-  readonly #earlier: TxnBatcher | undefined;
   #parts: Part[] = [];
   #signal: AbortSignal | undefined;
 
-  constructor(transport: BatchTransport, { hasPriority = false, earlier }: BatchOptions = {}) {
-    this.#earlier = earlier;
+  /** @param hasPriority whether its requests pass those that wait in a burst */
+  constructor(transport: BatchTransport, { hasPriority = false } = {}) {
     this.#transport = transport;
     this.#hasPriority = hasPriority;
   }
@@ -57,9 +49,9 @@ export class TxnBatcher {
    */
   send(request: TxnRequestInit, prefix: string | null, signal: AbortSignal): Promise<TxnResponse> {
     const overlaps = prefix !== null && this.#parts.some((it) => isNested(it.prefix, prefix));
-    if (overlaps || signal !== this.#signal || this.#parts.length === BATCH_MAX) this.#flush();
+    if (overlaps || signal !== this.#signal || this.#parts.length === BATCH_MAX) this.flush();
     this.#signal = signal;
-    if (this.#parts.length === 0) this.#transport.atTurnEnd(this.#flush);
+    if (this.#parts.length === 0) this.#transport.atTurnEnd(this.flush);
     return new Promise((resolve, reject) => {
       this.#parts.push({ request, prefix, resolve, reject });
     });
@@ -71,7 +63,6 @@ export class TxnBatcher {
     signal: AbortSignal | undefined,
     extendedTimeoutMs?: number,
   ): Promise<TxnResponse> {
-    if (this.#earlier !== undefined) this.#earlier.#flush();
     const limits = {
       signal,
       timeoutMs: extendedTimeoutMs,
@@ -82,7 +73,8 @@ export class TxnBatcher {
     return this.#transport.call(KV.Txn, request, "once", limits);
   }
 
-  readonly #flush = (): void => {
+  /** Sends the parts that it has collected, without waiting for the end of the turn. */
+  readonly flush = (): void => {
     if (this.#parts.length === 0) return;
     const [parts, signal] = [this.#parts, this.#signal];
     this.#parts = [];
