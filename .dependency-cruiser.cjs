@@ -112,7 +112,7 @@ const sdkStacks = {
   "ownership/": "mutex guarded-writes waiting holds acquisition",
   "recipes/": "elections locks transact barriers",
   "recipes/transact/": "attempt contention",
-  "fleets/shards/": "group placement worker",
+  "fleets/shards/": "group placement worker entities",
 };
 
 const inSdk = (parent, names) => `^packages/client/src/${parent}(${names.join("|")})(/|$)`;

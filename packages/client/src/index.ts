@@ -78,6 +78,9 @@ export { Queue } from "./fleets/queue/queue.ts";
 export type { Worker } from "./fleets/queue/worker.ts";
 export type { RatePermission } from "./fleets/rate-limits/key-permits.ts";
 export type { Limiter, LimiterOptions, TakeOptions } from "./fleets/rate-limits/limiter.ts";
+export type { Entities } from "./fleets/shards/entities/entities.ts";
+export type { EntitiesOptions } from "./fleets/shards/entities/options.ts";
+export type { Place } from "./fleets/shards/entities/place.ts";
 export { shardOf } from "./fleets/shards/group/format.ts";
 export type { ShardOwner } from "./fleets/shards/group/group.ts";
 export type {

@@ -11,3 +11,8 @@ export const CAN_ENTER_CONTEXT: boolean =
 export function newTaskStorage<Store>(): AsyncLocalStorage<Store> {
   return new AsyncLocalStorage<Store>();
 }
+
+/** Returns a function that runs its callback in the async context of this call. */
+export function captureContext(): <Result>(callback: () => Result) => Result {
+  return AsyncLocalStorage.snapshot();
+}

@@ -40,19 +40,18 @@ export class ErrorReporter {
 
   /** For an `onError` that takes more than the error. Warns if it throws. */
   callOnError(call: () => unknown, subject: string = this.#subject): void {
-    (async () => call())().catch((thrown) =>
-      this.#describe(`${subject} failed in onError`, thrown),
-    );
+    (async () => call())().catch((thrown) => this.describe(`${subject} failed in onError`, thrown));
   }
 
   /** The SDK's own failures are reported once for each code. Their stack would not help. */
   #warn(event: string, error: unknown): void {
     if (error instanceof ConclaveError && !isFromCallback(error)) {
       warn(this.#warningCode, `${event}: ${error.message}`, { owner: this, key: error.code });
-    } else this.#describe(event, error);
+    } else this.describe(event, error);
   }
 
-  #describe(event: string, error: unknown): void {
+  /** Warns of an error with its stack, unless it has been reported. */
+  describe(event: string, error: unknown): void {
     this.#log ??= new FailureLog();
     const description = this.#log.maybeDescribe(error);
     if (description !== null) warn(this.#warningCode, `${event}: ${description}`);

@@ -7,6 +7,10 @@ import { checkOptions, must, nameOf, type Rules } from "../../support/arguments/
 import { CALL_RULES, type CallOptions, limitsOf } from "../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../support/arguments/surplus.ts";
 import { inDoubt } from "../../support/async/abort.ts";
+import type { Json } from "../discovery/endpoint.ts";
+import { Entities } from "./entities/entities.ts";
+import { type EntitiesOptions, resolveEntities } from "./entities/options.ts";
+import { startWorker } from "./entities/start.ts";
 import { disagreement, resizeGroup, setDrained } from "./group/definition.ts";
 import { checkShardCount, type IdsChange, ShardKeys, WARNING_CODE } from "./group/format.ts";
 import { GroupState, mirrorGroup } from "./group/group.ts";
@@ -79,6 +83,34 @@ export class Shards {
     must(typeof body === "function", "body", "a function", body);
     const resolved = resolveRun(options, this.#context.sessions.shared.ttlMs);
     await runWorker(this.#context, this.#keys, this.#declared, body, resolved);
+  }
+
+  /**
+   * Joins the group as a worker that keeps objects in memory, such as documents or rooms, each in
+   * the process that owns the shard of its id. Any string is an id, and none is stored in the
+   * cluster. Resolves when the worker has joined. See {@link Entities}.
+   *
+   * Unlike {@link run}, the worker hands its shards over at the start of a graceful shutdown, as
+   * soon as there is another worker to take them.
+   * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION if the stored group has ids or
+   *   another count; PERMISSION_DENIED, UNAUTHENTICATED, UNAVAILABLE, TIMEOUT, CANCELLED, CLOSED
+   * @example
+   * ```ts
+   * await using rooms = await client.shards("rooms", { count: 64 }).entities({
+   *   open: (id) => ({ id, guests: new Set<string>() }),
+   * });
+   * using place = await rooms.find("lobby");
+   * console.log(place.local?.id); // lobby
+   * ```
+   */
+  async entities<Entity extends object, Meta extends Json = Json>(
+    options: EntitiesOptions<Entity, Meta>,
+  ): Promise<Entities<Entity, Meta>> {
+    checkSurplus(arguments, 1);
+    const context = this.#context;
+    context.sessions.assertOpen();
+    const resolved = resolveEntities(options, context.sessions.shared.ttlMs);
+    return new Entities(context, await startWorker(context, this.#keys, this.#declared, resolved));
   }
 
   /**

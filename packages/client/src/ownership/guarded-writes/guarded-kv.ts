@@ -51,9 +51,9 @@ export class GuardedKv {
   readonly #hold: Guarded;
   readonly #calls: CallTracker;
 
-  /** @internal */
-  constructor(context: ClientContext, hold: Guarded) {
-    this.writes = new OrderedWrites(context, hold);
+  /** @internal All objects that write under one key must share their `writes`. */
+  constructor(context: ClientContext, hold: Guarded, writes?: OrderedWrites) {
+    this.writes = writes ?? new OrderedWrites(context, hold);
     this.#hold = hold;
     this.#calls = context.lifecycle;
   }

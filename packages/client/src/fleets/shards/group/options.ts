@@ -86,6 +86,8 @@ export interface ResolvedRunOptions extends Pick<WorkerRecord, "weight" | "capac
   readonly retries: number | null;
   readonly settleMs: number;
   readonly onError: ShardRunOptions["onError"];
+  /** Receives the worker's name whenever it has registered, before it claims any shard. */
+  readonly onJoined?: (name: string) => void;
 }
 
 /** The maximum size of a shard id or a worker name. A transaction with 100 of their keys, percent-encoded, must fit into one request. */
@@ -99,7 +101,7 @@ const IDS_BYTES_MAX = 2 ** 20;
 const META_BYTES_MAX = 16 * 1024;
 const REJOIN_DELAY_MAX_MS = 86_400_000;
 
-const RUN_RULES: Rules<ShardRunOptions> = {
+export const RUN_RULES: Rules<ShardRunOptions> = {
   signal: "signal",
   name: 0,
   rejoinDelay: 0,

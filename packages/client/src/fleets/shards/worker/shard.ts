@@ -4,6 +4,7 @@ import { op } from "../../../etcd/kv/op.ts";
 import type { Session } from "../../../etcd/session/session.ts";
 import { type Fence, holderFence } from "../../../ownership/fence.ts";
 import { GuardedKv } from "../../../ownership/guarded-writes/guarded-kv.ts";
+import type { Guarded } from "../../../ownership/guarded-writes/ordered-writes.ts";
 import { Ownership } from "../../../ownership/holds/ownership.ts";
 import { type CallOptions, limitsOf } from "../../../support/arguments/limits.ts";
 import {
@@ -80,17 +81,29 @@ export class Shard extends Ownership {
       refusal: null,
     });
     this.guard = compare({ key }).createRevision.eq(parts.revision);
-    this.kv = new GuardedKv(context, {
-      names: [],
-      key,
-      revision: parts.revision,
-      guards: () => [this.guard],
-      assert: () => this.assert(),
-      onGuardFailed: () => this.onGuardFailed(),
-    });
+    this.kv = new GuardedKv(
+      context,
+      this.#guardedWhile(() => this.assert()),
+    );
     const { fence } = this;
     context.runtime.onHold?.({ names: [key], fence, signal: this.signal, lost: this.lost });
     this.#observed = beginHold("shard", [this.#name], parts.revision);
+  }
+
+  /** @internal */
+  get heldBy(): Session {
+    return this.session;
+  }
+
+  /** {@link kv} for work that ends before the shard, after which `assert` throws. @internal */
+  kvWhile(assert: () => void): GuardedKv {
+    return new GuardedKv(this.#context, this.#guardedWhile(assert), this.kv.writes);
+  }
+
+  #guardedWhile(assert: () => void): Guarded {
+    const { keys, id, revision } = this.#parts;
+    const [guards, onGuardFailed] = [() => [this.guard], () => this.onGuardFailed()];
+    return { names: [], key: keys.owner(id), revision, guards, assert, onGuardFailed };
   }
 
   /** Asks the body to end. @internal */

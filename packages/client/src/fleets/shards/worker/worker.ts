@@ -129,7 +129,10 @@ async function work(
       const { items } = await reads.getAll({ key: keys.ids }, {}, signal);
       warnIfDifferent(keys, declared.ids, items[0] ?? null, advice);
     }
-    await join(context, worker, config, { ...options, signal }, () => (hasStarted = true));
+    await join(context, worker, config, { ...options, signal }, () => {
+      hasStarted = true;
+      options.onJoined?.(name);
+    });
     return "again";
   });
 }

@@ -1,0 +1,75 @@
+import type { ClientContext } from "../../../etcd/context.ts";
+import type { KeyValue } from "../../../etcd/kv/key-value.ts";
+import type { Mirror } from "../../../etcd/mirror/mirror.ts";
+import { ConclaveError } from "../../../support/errors/errors.ts";
+import type { ShardKeys } from "../group/format.ts";
+import { GroupState, mirrorGroup, type ShardOwner } from "../group/group.ts";
+
+/** What this process knows of one shard's owner, until that changes. */
+export interface Route {
+  /** Null while there is none to which a request could be sent. */
+  readonly owner: ShardOwner | null;
+  readonly changed: AbortController;
+}
+
+/** Follows the owners of a group, and signals each change to those who rely on that shard. */
+export class Routes implements AsyncDisposable {
+  readonly group: GroupState;
+  readonly mirror: Mirror<KeyValue>;
+  /** Only for the shards that have been asked for since their last change. */
+  readonly #routes = new Map<string, Route>();
+
+  constructor(context: ClientContext, keys: ShardKeys, onError: (error: unknown) => void) {
+    this.group = new GroupState(keys);
+    this.mirror = mirrorGroup(
+      context,
+      { prefix: keys.prefix },
+      this.group,
+      { onError },
+      (batch) => {
+        for (const key of [...batch.deletes, ...batch.puts.keys()]) {
+          const { kind, subject } = keys.parse(key);
+          if (kind === "owner") this.invalidate(subject);
+          else if (kind === "config") this.invalidateAll();
+        }
+      },
+    );
+  }
+
+  to(shardId: string): Route {
+    return this.#routes.getOrInsertComputed(shardId, () => ({
+      owner: this.#registeredOwner(shardId),
+      changed: new AbortController(),
+    }));
+  }
+
+  /** Tells the users of a shard's route to look again. */
+  invalidate(shardId: string, reason?: unknown): void {
+    const route = this.#routes.get(shardId);
+    if (route === undefined) return;
+    this.#routes.delete(shardId);
+    const message = `the owner of shard ${JSON.stringify(`${this.group.keys.name}/${shardId}`)} has changed`;
+    route.changed.abort(reason ?? new ConclaveError("CANCELLED", "not-applied", message));
+  }
+
+  invalidateAll(reason?: unknown): void {
+    for (const shardId of [...this.#routes.keys()]) this.invalidate(shardId, reason);
+  }
+
+  /** Whether any other worker would take the shards of this one. */
+  hasSuccessorOf(worker: string): boolean {
+    const active = this.group.active().entries();
+    return active.some(([name, { capacity }]) => name !== worker && capacity !== 0);
+  }
+
+  /** The `meta` of an owner is in its registration. One that has lost it is about to stop. */
+  #registeredOwner(shardId: string): ShardOwner | null {
+    const owner = this.group.owner(shardId);
+    const registration = owner && this.group.worker(owner.worker);
+    return registration && registration.createRevision < owner.fence.revision ? owner : null;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.mirror.close();
+  }
+}

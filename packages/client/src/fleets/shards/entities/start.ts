@@ -1,0 +1,105 @@
+/** Starts the worker whose shards hold the entities, and stops it at the right moment of a shutdown. */
+import type { ClientContext } from "../../../etcd/context.ts";
+import { opened } from "../../../etcd/mirror/mirror.ts";
+import { waitAtMost } from "../../../lifecycle/lifecycle.ts";
+import { ErrorReporter } from "../../../lifecycle/supervisor.ts";
+import { onAbort, orAborted } from "../../../support/async/abort.ts";
+import { refusal } from "../group/definition.ts";
+import { type ShardKeys, WARNING_CODE } from "../group/format.ts";
+import type { ShardsOptions } from "../group/options.ts";
+import type { Shard } from "../worker/shard.ts";
+import { runWorker } from "../worker/worker.ts";
+import { LocalEntities } from "./local-entities.ts";
+import type { ResolvedEntitiesOptions } from "./options.ts";
+import { Routes } from "./routes.ts";
+
+/**
+ * How long a shutdown waits for the handover before it closes the server's port. Until they have
+ * seen the handover, other processes connect to that port, and a connection that arrives just as it
+ * closes is reset.
+ */
+const HANDOVER_WAIT_MS = 1_000;
+
+/** A worker that has joined its group. Disposing of it stops it, and never rejects. */
+export interface EntityWorker<Entity extends object> extends AsyncDisposable {
+  readonly name: string;
+  readonly local: LocalEntities<Entity>;
+  readonly routes: Routes;
+  /** The result of `run`. */
+  readonly running: Promise<void>;
+}
+
+export async function startWorker<Entity extends object>(
+  context: ClientContext,
+  keys: ShardKeys,
+  declared: ShardsOptions,
+  { open, idleMs, onError, run }: ResolvedEntitiesOptions<Entity>,
+): Promise<EntityWorker<Entity>> {
+  const { lifecycle, runtime } = context;
+  const group = JSON.stringify(keys.name);
+  const warnings = new ErrorReporter(`following the shards ${group}`, WARNING_CODE);
+  const report = (error: unknown, id: string | null = null, step = ""): void => {
+    if (onError !== undefined)
+      warnings.callOnError(() => onError(error, id), `entities of ${group}`);
+    else if (id === null) warnings.report(error);
+    else warnings.describe(`the entity ${JSON.stringify(id)} of ${group} failed to ${step}`, error);
+  };
+  using starting = context.limit(`joining the shards ${group}`, { signal: run.signal });
+  starting.alsoEndWith(lifecycle.stages.signalOf("draining"));
+  starting.signal.throwIfAborted();
+  if (declared.ids !== undefined) throw needsCount(keys);
+  const routes = await context.onceReachable({ signal: starting.signal }, () =>
+    opened(new Routes(context, keys, report), async (each) => {
+      await orAborted(each.mirror.ready(), starting.signal);
+      if (each.group.count === null) throw needsCount(keys);
+    }),
+  );
+
+  const local = new LocalEntities({ open, idleMs, clock: runtime.clock, report });
+  const body = (shard: Shard): Promise<void> => {
+    const serving = local.serve(shard);
+    routes.invalidate(shard.id); // The watch may have reported the claim before its response.
+    return serving;
+  };
+  const stop = new AbortController();
+  const stopListening = onAbort(run.signal, () => stop.abort(run.signal!.reason));
+  const joined = Promise.withResolvers<string>();
+  const options = { ...run, signal: stop.signal, onJoined: joined.resolve };
+  const running = runWorker(context, keys, declared, body, options);
+  const ended = running.catch(joined.reject).finally(stopListening);
+  const stopWorker = (): Promise<void> => {
+    stop.abort();
+    return ended;
+  };
+  const dispose = () => stopWorker().then(() => routes[Symbol.asyncDispose]());
+  try {
+    const name = await orAborted(joined.promise, starting.signal);
+    // Reserved shards get no other owner, so stopping early would only lengthen the gap.
+    if (run.rejoinDelayMs === 0) {
+      void ended.then(lifecycle.onDrain(() => handOver(context, routes, name, stopWorker)));
+    }
+    return { name, local, routes, running, [Symbol.asyncDispose]: dispose };
+  } catch (error) {
+    await dispose();
+    throw error;
+  }
+}
+
+/**
+ * Stops the worker as soon as another can take over, because the process is about to close its
+ * port. Without one, the worker stops like that of `run`, after the requests in progress.
+ */
+async function handOver(
+  { lifecycle, runtime }: ClientContext,
+  routes: Routes,
+  name: string,
+  stopWorker: () => Promise<void>,
+): Promise<void> {
+  const hasSuccessor = () => routes.hasSuccessorOf(name) || null;
+  const handover = routes.mirror.until(hasSuccessor, lifecycle.finished).then(stopWorker, () => {});
+  if (hasSuccessor()) await waitAtMost(runtime.clock, HANDOVER_WAIT_MS, handover);
+}
+
+function needsCount(keys: ShardKeys): Error {
+  return refusal(keys, "has a list of ids, but entities need a group with a count");
+}
