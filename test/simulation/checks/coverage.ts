@@ -27,6 +27,7 @@ export const GUARANTEES = {
   phases: "B3: parties leave a phase together (parties)",
   heldBarriers: "B4: a held barrier blocks (waits)",
   latches: "B5: a latch counts each name once (calls)",
+  entities: "E1, E2: an id is open once, and has its last write (copies)",
   totals: "T1: transfers preserve the total (commits)",
   commitCallbacks: "T2: `onCommit` runs once for a commit (calls)",
   requiredLocks: "T3: no commit after a required lock's release (calls)",

@@ -94,6 +94,8 @@ function wasGranted(hold: SdkHold, holds: readonly SdkHold[], model: ReferenceMo
   return model.ledger
     .filter(({ pair }) => pair?.create === fence)
     .every(({ key }) => {
+      // The owner keys of shards form no queue: creating one is the grant.
+      if (key.includes("conclave.shards/") && key.includes("/owner/")) return true;
       const queue = key.slice(0, key.lastIndexOf("/") + 1);
       const before = model.states[deletionOf(key, fence, model) - 1]?.values();
       // The keys of a longer name, such as `job/1`, are in another queue.

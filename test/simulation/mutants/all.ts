@@ -2,6 +2,7 @@ import { ADMISSION_MUTANTS } from "./admission.ts";
 import { CLIENT_MUTANTS } from "./client.ts";
 import { DURABILITY_MUTANTS } from "./durability.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
+import { ENTITY_MUTANTS } from "./entities.ts";
 import { KEY_MUTANTS } from "./keys.ts";
 import { LEASE_MUTANTS } from "./leases.ts";
 import { MEMBERSHIP_MUTANTS } from "./memberships.ts";
@@ -35,6 +36,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CLIENT_MUTANTS,
   ...RECIPE_MUTANTS,
   ...TRANSACTION_MUTANTS,
+  ...ENTITY_MUTANTS,
 ];
 
 /** Those that the simulators find. */

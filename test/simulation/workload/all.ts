@@ -2,6 +2,7 @@ import { nextBelow, type Prng } from "@conclave/base";
 import { workOnBarriers, workOnHeldBarrier } from "./barriers.ts";
 import type { WorkClient } from "./client.ts";
 import { workOnElections } from "./elections.ts";
+import { workOnEntities } from "./entities.ts";
 import { workOnKeys } from "./key-value.ts";
 import { workOnLatches } from "./latches.ts";
 import { workOnLeases } from "./leases.ts";
@@ -53,6 +54,7 @@ const LARGE_WORKS: readonly Workload[] = [
   { work: workOnHeldBarrier, prefix: APP },
   { work: workOnLatches, prefix: APP },
   { work: workOnTransfers, prefix: APP },
+  { work: workOnEntities, prefix: APP },
 ];
 const LARGE_WORKS_MAX = 4;
 

@@ -18,6 +18,8 @@ const PROGRESS_INTERVALS_MS = [10, 10, 100, 1_000] as const;
 
 /** The only lock that is requested with `retain`. */
 export const RETAINED = "retained";
+/** The names of open entities. Like the sections of a retained lock, their copies share a fence. */
+export const ENTITY_PREFIX = "entity/";
 
 /**
  * Runs `main` in a new process, and again whenever that process has ended, until the client stops.
@@ -136,7 +138,7 @@ export class Application implements AppProcess {
     this.#crashed.resolve();
   }
 
-  #onHold(begun: BegunHold): void {
+  recordHold(begun: BegunHold): void {
     const {
       names,
       fence: { revision: fence },
@@ -145,7 +147,7 @@ export class Application implements AppProcess {
     const { history, nowMs: fromMs } = this.#client;
     for (const name of names) {
       const toMs = Number.POSITIVE_INFINITY;
-      const mayRetain = name === RETAINED;
+      const mayRetain = name === RETAINED || name.startsWith(ENTITY_PREFIX);
       const hold: SdkHold = { client: this.processName, name, fence, mayRetain, fromMs, toMs };
       history.sdkHolds.push(hold);
       this.#holds.add(hold);
@@ -186,7 +188,7 @@ export class Application implements AppProcess {
       bindingNetwork: { endpoints, atTurnEnd, dial: this.#dialer(true) },
       beforeContinuations: clock.beforeContinuations,
       checkAfterStep: cluster.checkAfterStep,
-      onHold: (hold) => this.#onHold(hold),
+      onHold: (hold) => this.recordHold(hold),
       onOutage: () => {}, // Outages are routine here, and their warnings would hide the report.
     };
     const options: ConnectOptions = {
