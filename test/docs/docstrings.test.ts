@@ -8,6 +8,7 @@ import {
   allExamples,
   COLUMN_GUIDE,
   compiled,
+  ENTITIES_GUIDE,
   javaScriptOf,
   POSTGRESQL_GUIDE,
   programIn,
@@ -51,7 +52,7 @@ test("the program of the PostgreSQL guide compiles with the types of pg", () => 
 test("the examples compile with the settings of tsc --init", () => {
   const settings = newProjectOptions();
   expect(settings.exactOptionalPropertyTypes).toBe(true);
-  const programs = [POSTGRESQL_GUIDE, COLUMN_GUIDE, SEAT_GUIDE].map(programIn);
+  const programs = [POSTGRESQL_GUIDE, COLUMN_GUIDE, SEAT_GUIDE, ENTITIES_GUIDE].map(programIn);
   expect(typeErrors(compiled([...examples.sources.keys(), ...programs], settings))).toEqual([]);
 }, 120_000);
 

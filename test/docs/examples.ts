@@ -35,6 +35,7 @@ export function guideExamples(): readonly Example[] {
 }
 
 export const POSTGRESQL_GUIDE = "docs/guides/fence-postgresql.md";
+export const ENTITIES_GUIDE = "docs/guides/entities.md";
 export const SEAT_GUIDE = "docs/guides/timed-locks.md";
 export const COLUMN_GUIDE = "docs/guides/fence-column.md";
 

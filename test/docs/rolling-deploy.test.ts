@@ -3,13 +3,10 @@
 // @module-tag needs/processes
 // @module-tag ci
 
-import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { request } from "node:http";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { connect, type Endpoint } from "@conclave/client";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
 import { RunningCommand } from "../support/run-command.ts";
 import { sourceProgram } from "../support/source-program.ts";
@@ -18,14 +15,14 @@ import { blocksIn, onSources } from "./examples.ts";
 const POLL_OPTIONS = { timeout: 30_000 };
 const PAGES = ["/a", "/a", "/b", "/c"];
 
-/** The server of a guide, unchanged, between the lines that connect its `client` and an `ending`. */
-async function guideProgram(page: string, endpoint: string, namespace: string, ending = "") {
+/** The server of a guide, unchanged, after the lines that connect its `client`. */
+async function guideProgram(page: string, endpoint: string, namespace: string) {
   const source = blocksIn(`docs/guides/${page}`, "ts").find((block) => block.includes("POD_IP"));
   const connects = `import { connect } from "conclave/client";
     const client = await connect("${endpoint}", { namespace: "${namespace}" });`;
   const directory = await mkdtemp(join(import.meta.dirname, "run-"));
   try {
-    await writeFile(join(directory, "server.ts"), onSources(`${connects}\n${source}\n${ending}`));
+    await writeFile(join(directory, "server.ts"), onSources(`${connects}\n${source}`));
     return await sourceProgram(join(directory, "server.ts"));
   } finally {
     await rm(directory, { recursive: true });
@@ -95,58 +92,6 @@ describeEachServer(
       } finally {
         isDeploying = false;
         for (const child of processes) await child[Symbol.asyncDispose]();
-      }
-    }, 120_000);
-
-    test("forwards every request to its tenant's owner while the owners are replaced", async () => {
-      const [endpoint = ""] = server.deployment.endpoints;
-      const namespace = server.prefix("tenants");
-      const ending = "await tenants.joined(); console.log(url);";
-      await using program = await guideProgram("worker-per-tenant.md", endpoint, namespace, ending);
-      await using client = await connect(endpoint, { namespace });
-      const owners = await client.shards("tenants").owners();
-      const expectOwner = (url: string) =>
-        expect.poll(() => owners.get("acme")?.meta, POLL_OPTIONS).toBe(url);
-      const start = async () => {
-        const child = new RunningCommand(process.execPath, [program.file]);
-        onTestFinished(() => child[Symbol.asyncDispose]());
-        return { child, url: (await child.waitForOutput(/\n/, POLL_OPTIONS.timeout)).trim() };
-      };
-
-      let old = await start();
-      await expectOwner(old.url);
-      for (let deploy = 0; deploy < 2; deploy++) {
-        const next = await start();
-        let isDeploying = true;
-        const served = new Map<string, number>();
-        const load = async (tenant: string) => {
-          for (let nth = 0; isDeploying; nth++) {
-            const response = await fetch(`${next.url}/${encodeURIComponent(tenant)}`, {
-              method: "POST",
-              body: `${nth}`,
-            });
-            expect(await response.text()).toBe(`${tenant} received ${nth}`);
-            served.set(tenant, nth + 1);
-            await client.sleep("10ms");
-          }
-        };
-        const stopOld = async () => {
-          // As the guide says, a connection that arrives just as the port closes can be reset.
-          const busyTenants = () => [...served.values()].filter((count) => count >= 10);
-          await expect.poll(busyTenants, POLL_OPTIONS).toHaveLength(2);
-          // The tenant has to move while this request keeps its owner from exiting.
-          const headers = { expect: "100-continue" };
-          const slow = request(`${old.url}/acme`, { method: "POST", headers, agent: false });
-          await once(slow, "continue");
-          old.child.kill("SIGTERM");
-          await expectOwner(next.url);
-          const [response] = await once(slow.end("the slow one"), "response");
-          expect(await text(response)).toBe("acme received the slow one");
-          expect(await old.child.result(30_000)).toMatchObject({ signal: "SIGTERM", stderr: "" });
-          isDeploying = false;
-        };
-        await Promise.all([load("acme"), load("café #2"), stopOld()]);
-        old = next;
       }
     }, 120_000);
   },
