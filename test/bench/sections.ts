@@ -1,5 +1,6 @@
 import { applicationSection } from "./application/section.ts";
 import { clusterSection } from "./cluster/section.ts";
+import { entitiesSection } from "./entities/section.ts";
 import { burstSection } from "./fleet/burst-section.ts";
 import { fleetSection } from "./fleet/section.ts";
 import { instructionsSection } from "./instructions/section.ts";
@@ -47,5 +48,6 @@ export const sections: readonly Section[] = [
   takeoverSection,
   transactionsSection,
   barriersSection,
+  entitiesSection,
   discoverySection,
 ];

@@ -1,0 +1,127 @@
+// @module-tag shards
+// @module-tag shutdown
+// @module-tag needs/cpu
+
+import { expect } from "vitest";
+import {
+  type Host,
+  type HostOptions,
+  idOf,
+  outcomeOf,
+  simulated,
+  startHost,
+  statesOf,
+  whereIs,
+} from "./entities-support.ts";
+
+/** Shuts down as `closeOnSignals` does, with a request that lasts until `finishRequests`. */
+function shutDown({ client }: Host) {
+  const requests = Promise.withResolvers<void>();
+  const afterDrain = () => {
+    shutdown.isListening = false;
+    return requests.promise;
+  };
+  const closed = client.close({ grace: "10s", afterDrain });
+  const finishRequests = () => {
+    requests.resolve();
+    return closed;
+  };
+  const shutdown = { isListening: true, finishRequests };
+  return shutdown;
+}
+
+simulated("the handover precedes the close of the port, and requests find its end", async (sim) => {
+  const [a, b] = [await startHost(sim, "a"), await startHost(sim, "b")];
+  const id = await idOf(a);
+  await whereIs(a, id);
+  using remote = await b.docs.find(id);
+  const shutdown = shutDown(a);
+  while (shutdown.isListening) await sim.advance(1);
+  expect([remote.moved.aborted, statesOf(a)]).toEqual([true, ["closed"]]);
+  expect(await whereIs(a, id)).toBe("b");
+  await shutdown.finishRequests();
+  await a.docs.stopped;
+  await expect(a.docs.find(id)).rejects.toMatchObject({ code: "CLOSED" });
+});
+
+simulated("a place in use delays the close of the port by 1 s, and stays valid", async (sim) => {
+  const [a] = [await startHost(sim, "a"), await startHost(sim, "b")];
+  const held = await a.docs.find(await idOf(a));
+  const shutdown = shutDown(a);
+  await sim.advance(999);
+  expect([shutdown.isListening, held.moved.aborted]).toEqual([true, true]);
+  await sim.advance(2);
+  expect(shutdown.isListening).toBe(false);
+  const closed = shutdown.finishRequests();
+  await sim.advance("5s");
+  await held.local!.owner.kv.put("still", "protected");
+  held.release();
+  await closed;
+  expect(statesOf(a)).toEqual(["closed"]);
+});
+
+const WITHOUT_SUCCESSOR: Record<string, { own?: HostOptions; other?: HostOptions }> = {
+  "a sole worker": {},
+  "a worker beside one without capacity": { other: { capacity: 0 } },
+  "a worker beside a drained one": { other: { name: "drained" } },
+  "a worker whose shards are reserved": { own: { name: "a", rejoinDelay: "1m" }, other: {} },
+};
+for (const [title, { own, other }] of Object.entries(WITHOUT_SUCCESSOR)) {
+  simulated(`${title} first finishes its requests, and then saves`, async (sim) => {
+    const a = await startHost(sim, "a", { ...own, save: (doc) => doc.owner.kv.put("saved", "1") });
+    if (other) await startHost(sim, "b", other);
+    if (other?.name) await a.client.shards("docs").drain(other.name);
+    await sim.advance("2s");
+    const id = await idOf(a);
+    const shutdown = shutDown(a);
+    await sim.advance(1);
+    expect(shutdown.isListening).toBe(false);
+    await sim.advance("5s");
+    expect(await whereIs(a, id)).toBe("local");
+    await shutdown.finishRequests();
+    expect([(await sim.client().kv.get("saved"))?.text, a.errors]).toEqual(["1", []]);
+  });
+}
+
+simulated("a sole worker hands over to one that joins during its shutdown", async (sim) => {
+  const a = await startHost(sim, "a");
+  const shutdown = shutDown(a);
+  await sim.advance("1s");
+  await startHost(sim, "b", { settle: "1m" });
+  expect(await whereIs(a, "x")).toBe("b");
+  await shutdown.finishRequests();
+});
+
+simulated("a shutdown rejects a find that waits for an owner, and a new worker", async (sim) => {
+  const router = await startHost(sim, "router", { capacity: 0 });
+  const waiting = outcomeOf(router.docs.find("x"));
+  const shutdown = shutDown(router);
+  const { client } = router;
+  await expect(startHost(sim, "late", { client })).rejects.toMatchObject({ code: "CLOSED" });
+  const startMs = sim.nowMs;
+  await shutdown.finishRequests();
+  expect(waiting.error).toMatchObject({ code: "CLOSED" });
+  expect(sim.nowMs - startMs).toBeLessThan(1_000);
+});
+
+simulated("a close without a grace period still disposes of the entities", async (sim) => {
+  const a = await startHost(sim, "a", { save: (doc) => doc.owner.kv.put("saved", "1") });
+  await whereIs(a, "x");
+  await a.client.close();
+  expect([(await sim.client().kv.get("saved"))?.text, a.errors]).toEqual(["1", []]);
+});
+
+simulated("a worker of run keeps its shards until the requests have finished", async (sim) => {
+  const [a] = [await startHost(sim, "a"), await startHost(sim, "b")];
+  const feeds = a.client.shards("feeds", { count: 1 });
+  void feeds.run((shard) => shard.until());
+  await sim.advance("2s");
+  void sim
+    .client()
+    .shards("feeds")
+    .run((shard) => shard.until());
+  const shutdown = shutDown(a);
+  await sim.advance("5s");
+  expect(feeds.owns("0")).toBe(true);
+  await shutdown.finishRequests();
+});
