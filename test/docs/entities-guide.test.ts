@@ -227,6 +227,13 @@ describeEachServer(
       expect([await post(sole, "a", "late"), await textOf("a")]).toEqual([503, "theirs"]);
     });
 
+    test("ends its process if its worker fails", { timeout: TIMEOUT_MS }, async () => {
+      const sole = await start();
+      await (await clients.connect()).shards("docs").resize(7);
+      const stderr = expect.stringContaining("has count 7, but this client has count 256");
+      expect(await sole.child.result(PATIENCE.timeout)).toMatchObject({ code: 1, stderr });
+    });
+
     test("finishes its requests as the sole worker", { timeout: TIMEOUT_MS }, async () => {
       const sole = await start();
       const reader = await read(sole, "a");

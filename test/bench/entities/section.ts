@@ -69,10 +69,7 @@ async function openAll(workers: readonly Worker[], idCount: number) {
 async function costs(trial: Trial): Promise<Figures> {
   await using stack = new AsyncDisposableStack();
   const workers = await startFleet(trial, stack);
-  const revision = async () => (await trial.client.kv.getAll({ key: "none" })).revision;
-  const before = await revision();
   const opened = await openAll(workers, trial.idCount);
-  const writes = (await revision()) - before;
   const { local, remote } = await workers[0]!.ask("time");
   const closed = await workers[0]!.ask("close");
   assert.equal(closed.openCount, 0, "every entity is disposed of");
@@ -81,7 +78,6 @@ async function costs(trial: Trial): Promise<Figures> {
     "the same for an id of another process, µs": remote,
     "heap for each open entity, bytes": sum(opened.map(({ bytes }) => bytes)) / trial.idCount,
     "heap that remains for each closed one, bytes": closed.bytes / opened[0]!.openCount,
-    "writes to the cluster while all are opened": writes,
   };
 }
 

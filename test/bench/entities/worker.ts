@@ -2,7 +2,7 @@
  * One process of the fleet. Node runs this file as it is, on the built SDK, with `--expose-gc`. It
  * answers each command of its parent with one message.
  */
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { aborted } from "node:util";
 import { connect, FOREVER, shardOf } from "@conclave/client";
 import { closeOnSignals } from "@conclave/client/shutdown";
@@ -38,7 +38,7 @@ const docs = await client.shards(settings.group, { count: settings.shardCount })
 });
 
 async function heapBytes(): Promise<number> {
-  await sleep(0);
+  await nextTurn();
   gc!();
   return process.memoryUsage().heapUsed;
 }
@@ -46,7 +46,8 @@ async function heapBytes(): Promise<number> {
 /** @returns the ids by the name of their owner */
 async function findAll(all: readonly string[]): Promise<Map<string, string[]>> {
   const owners = new Map<string, string[]>();
-  for (const id of all) {
+  for (const [at, id] of all.entries()) {
+    if (at % 1_000 === 999) await nextTurn(); // lets the session be renewed
     using place = await docs.find(id);
     owners.getOrInsert(place.local ? settings.name : place.meta, []).push(id);
   }

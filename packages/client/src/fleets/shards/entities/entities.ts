@@ -1,7 +1,7 @@
 import type { ClientContext } from "../../../etcd/context.ts";
 import { endWithShutdown } from "../../../lifecycle/work-context.ts";
 import { nameOf } from "../../../support/arguments/arguments.ts";
-import { type CallOptions, limitsOf } from "../../../support/arguments/limits.ts";
+import { type CallBounds, type CallOptions, limitsOf } from "../../../support/arguments/limits.ts";
 import { checkSurplus, rejectSurplus } from "../../../support/arguments/surplus.ts";
 import { endedBy, JointSignal, onAbort, orAborted } from "../../../support/async/abort.ts";
 import { ConclaveError } from "../../../support/errors/errors.ts";
@@ -76,8 +76,9 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
    * Returns the place of an id, after opening it if this process is its owner. It sends no request.
    * It waits while the id's shard has no owner, or the entity is opening or closing.
    *
-   * Another owner is known from a copy that lags by a network delay, so that process must call
-   * `find` too. This works after the worker has stopped, until {@link close}.
+   * Other owners are known from a watch, which lags by a network delay, so a process that receives
+   * a forwarded request must call `find` too. They are also found after this worker has stopped,
+   * until {@link close}.
    *
    * @param options a `signal`, and a `timeout` that defaults to 30 s. They do not interrupt `open`
    * @throws the error of `open`; TypeError for an empty id; ConclaveError TIMEOUT, CANCELLED, CLOSED
@@ -87,23 +88,26 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
     const name = nameOf(id, "id");
     const { signal, timeoutMs = FIND_TIMEOUT_MS } = limitsOf(options);
     if (signal?.aborted) throw endedBy(signal, "not-applied");
-    let found = this.#lookUp(name);
-    let place = this.#placeOf(found);
-    if (place !== null) return place;
+    const found = this.#lookUp(name);
+    return this.#placeOf(found) ?? (await this.#waitFor(name, found, { signal, timeoutMs }));
+  }
 
+  async #waitFor(
+    id: string,
+    first: Lookup<Entity>,
+    bounds: CallBounds,
+  ): Promise<Place<Entity, Meta>> {
     const group = JSON.stringify(this.#worker.routes.group.keys.name);
-    const what = `finding the entity ${JSON.stringify(name)} of ${group}`;
-    using limit = this.#context.limit(what, { signal: signal ?? undefined, timeoutMs });
+    const what = `finding the entity ${JSON.stringify(id)} of ${group}`;
+    using limit = this.#context.limit(what, { ...bounds, signal: bounds.signal ?? undefined });
     limit.alsoEndWith(this.#closed.signal);
     endWithShutdown(this.#context.lifecycle, limit);
-    while (place === null) {
-      if (found.kind === "local") place = await whenOpen(found.copy, limit.signal);
-      else await untilChanged(found, limit.signal);
-      if (place !== null) break;
-      found = this.#lookUp(name);
-      place = this.#placeOf(found);
+    for (let found = first; ; found = this.#lookUp(id)) {
+      if (found.kind === "nowhere") await untilChanged(found, limit.signal);
+      const place =
+        found.kind === "local" ? await whenOpen(found.copy, limit.signal) : this.#placeOf(found);
+      if (place !== null) return place;
     }
-    return place;
   }
 
   /**
@@ -139,7 +143,7 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
   }
 
   #placeOf(found: Lookup<Entity>): Place<Entity, Meta> | null {
-    if (found.kind === "local") return found.copy.isOpen ? new LocalPlace(found.copy) : null;
+    if (found.kind === "local") return placeIn(found.copy);
     if (found.kind === "nowhere") return null;
     const { owner, changed } = found.route;
     return new RemotePlace(owner!.meta as Meta, owner!.fence, changed.signal);
@@ -153,6 +157,11 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
   }
 }
 
+function placeIn<Entity extends object>(copy: EntityCopy<Entity>): LocalPlace<Entity> | null {
+  const { entity } = copy;
+  return entity === null ? null : new LocalPlace(copy, entity);
+}
+
 /**
  * The caller counts as a user while it waits, or a short `idle` could close the entity first.
  * @returns null if the shard has stopped meanwhile
@@ -164,14 +173,14 @@ async function whenOpen<Entity extends object>(
   copy.addUser();
   try {
     await orAborted(copy.opened, signal);
-    return copy.isOpen ? new LocalPlace(copy) : null;
+    return placeIn(copy);
   } finally {
     copy.removeUser();
   }
 }
 
 async function untilChanged(
-  { route, closed }: { readonly route: Route; readonly closed?: Promise<void> },
+  { route, closed }: Extract<Lookup<object>, { kind: "nowhere" }>,
   signal: AbortSignal,
 ): Promise<void> {
   const changed = Promise.withResolvers<void>();

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from "@conclave/base";
+import { assert, type Clock, type Timer } from "@conclave/base";
 import { isCausedBy, isStaleFence, noteCallbackError } from "../../../lifecycle/callback-errors.ts";
 import { must } from "../../../support/arguments/arguments.ts";
 import type { Shard } from "../worker/shard.ts";
@@ -6,27 +6,32 @@ import { EntityOwner } from "./entity-owner.ts";
 import type { ResolvedEntitiesOptions } from "./options.ts";
 
 /** What the copies of one worker share. */
-export interface CopySettings<Entity extends object>
+export interface CopyHost<Entity extends object>
   extends Pick<ResolvedEntitiesOptions<Entity>, "open" | "idleMs"> {
   readonly clock: Clock;
+  /** Runs the program's callbacks, which must not join the locks or the trace of one caller. */
+  outsideCaller<Result>(callback: () => Result): Result;
   report(error: unknown, id: string, step: "open" | "close"): void;
+  /** Runs before any caller learns of the end. */
+  onClosed(copy: EntityCopy<Entity>): void;
 }
+
+type Phase<Entity> =
+  | { readonly kind: "opening"; readonly opened: PromiseWithResolvers<void> }
+  | { readonly kind: "open"; readonly entity: Entity }
+  | { readonly kind: "closing" };
 
 /**
  * One life of an entity in this process, from the call of `open` to the end of its disposal. It
- * passes once through `opening`, `open` and `closing`, and leaves `open` only without users.
+ * passes once through its phases, and leaves `open` only without users.
  */
 export class EntityCopy<Entity extends object> {
+  readonly id: string;
   readonly shard: Shard;
   readonly owner: EntityOwner;
-  /** Valid from `open` on. */
-  entity!: Entity;
-  readonly #id: string;
-  readonly #settings: CopySettings<Entity>;
-  readonly #opened = Promise.withResolvers<void>();
-  readonly #unneeded = Promise.withResolvers<void>();
-  readonly #closed = Promise.withResolvers<void>();
-  #phase: "opening" | "open" | "closing" = "opening";
+  readonly #host: CopyHost<Entity>;
+  #phase: Phase<Entity> = { kind: "opening", opened: Promise.withResolvers() };
+  #closed: PromiseWithResolvers<void> | undefined;
   /** Its places, and the callers that wait for it to open. Count. */
   #users = 0;
   /** Valid while it is open and has no users. */
@@ -34,29 +39,31 @@ export class EntityCopy<Entity extends object> {
   /** It is not reset by each use, which would cost more than the rest of a `find`. */
   #idleTimer: Timer | null = null;
 
-  constructor(id: string, shard: Shard, settings: CopySettings<Entity>) {
-    this.#id = id;
-    this.#settings = settings;
+  constructor(id: string, shard: Shard, host: CopyHost<Entity>) {
+    this.id = id;
     this.shard = shard;
     this.owner = new EntityOwner(id, shard);
+    this.#host = host;
   }
 
   /** Whether it accepts further users. Reading the shard's signal checks the session's deadline. */
   get isAvailable(): boolean {
-    return this.#phase !== "closing" && !this.shard.ending.aborted;
+    return !this.shard.ending.aborted && this.#phase.kind !== "closing";
   }
 
-  get isOpen(): boolean {
-    return this.#phase === "open" && this.isAvailable;
+  /** The result of `open`. Null unless it is open and available. */
+  get entity(): Entity | null {
+    return this.isAvailable && this.#phase.kind === "open" ? this.#phase.entity : null;
   }
 
   /** Resolves when it is open or its shard stops, and rejects if `open` fails before that. */
   get opened(): Promise<void> {
-    return this.#opened.promise;
+    return this.#phase.kind === "opening" ? this.#phase.opened.promise : Promise.resolve();
   }
 
-  /** Resolves when the id may be opened again. */
+  /** Resolves when the id may be opened again. Requires: `onClosed` has not run yet. */
   get closed(): Promise<void> {
+    this.#closed ??= Promise.withResolvers();
     return this.#closed.promise;
   }
 
@@ -70,53 +77,40 @@ export class EntityCopy<Entity extends object> {
     this.#maybeBecomeIdle();
   }
 
+  /** Never rejects. */
+  async open(): Promise<void> {
+    assert(this.#phase.kind === "opening", "a copy is opened twice");
+    const { opened } = this.#phase;
+    const { open, outsideCaller, report } = this.#host;
+    try {
+      const entity = await outsideCaller(() => Promise.try(open, this.id, this.owner));
+      must(Object(entity) === entity, "the result of open", "an object", entity);
+      this.#phase = { kind: "open", entity };
+      opened.resolve();
+      this.#maybeBecomeIdle();
+    } catch (error) {
+      noteCallbackError(error);
+      const { ending } = this.shard;
+      const isExpected = isCausedBy(ending, error) && !isStaleFence(error);
+      const hasCallers = this.#users > 0 && !ending.aborted;
+      this.#end();
+      if (hasCallers) opened.reject(error);
+      else if (!isExpected) report(error, this.id, "open");
+    }
+  }
+
   /** Its shard has to stop. Callers that wait for it look for the next owner instead. */
   stop(): void {
     this.owner.stop();
-    this.#opened.resolve();
+    if (this.#phase.kind === "opening") this.#phase.opened.resolve();
     this.#maybeBecomeIdle();
   }
 
-  /**
-   * Opens it, and disposes of it when it is no longer needed. Never rejects.
-   * @param onClosed runs before any caller learns of the end
-   */
-  async live(onClosed: () => void): Promise<void> {
-    const { open } = this.#settings;
-    try {
-      const entity = await Promise.try(open, this.#id, this.owner);
-      must(Object(entity) === entity, "the result of open", "an object", entity);
-      this.entity = entity;
-      this.#phase = "open";
-      this.#opened.resolve();
-      this.#maybeBecomeIdle();
-      await this.#unneeded.promise;
-      this.owner.stop();
-      await dispose(entity);
-    } catch (error) {
-      this.#onFailed(error);
-    }
-    this.#phase = "closing";
-    onClosed();
-    this.owner.end();
-    this.#closed.resolve();
-  }
-
-  #onFailed(error: unknown): void {
-    noteCallbackError(error);
-    const { ending } = this.shard;
-    const { report } = this.#settings;
-    // Whatever its cause, a failed disposal may have lost data.
-    if (this.#phase === "closing") report(error, this.#id, "close");
-    else if (this.#users > 0 && !ending.aborted) this.#opened.reject(error);
-    else if (!isCausedBy(ending, error) || isStaleFence(error)) report(error, this.#id, "open");
-  }
-
   #maybeBecomeIdle(): void {
-    if (this.#phase !== "open" || this.#users > 0) return;
-    this.#idleSinceMs = this.#settings.clock.nowMs();
-    if (this.shard.ending.aborted) this.#close();
-    else if (this.#idleTimer === null) this.#closeIfUnusedAfter(this.#settings.idleMs);
+    if (this.#phase.kind !== "open" || this.#users > 0) return;
+    this.#idleSinceMs = this.#host.clock.nowMs();
+    if (this.shard.ending.aborted) void this.#close();
+    else if (this.#idleTimer === null) this.#closeIfUnusedAfter(this.#host.idleMs);
   }
 
   /** A later use postpones the close by the time between the two uses. */
@@ -125,16 +119,36 @@ export class EntityCopy<Entity extends object> {
     const onDue = (): void => {
       this.#idleTimer = null;
       if (this.#users > 0) return;
-      if (this.#idleSinceMs === sinceMs) this.#close();
+      if (this.#idleSinceMs === sinceMs) void this.#close();
       else this.#closeIfUnusedAfter(this.#idleSinceMs - sinceMs);
     };
-    this.#idleTimer = this.#settings.clock.setTimer(delayMs, onDue, true);
+    this.#idleTimer = this.#host.clock.setTimer(delayMs, onDue, true);
   }
 
-  #close(): void {
-    this.#phase = "closing";
+  /** Never rejects. */
+  async #close(): Promise<void> {
+    // Reading the shard's signal may have found a loss, and closed it already.
+    if (this.#phase.kind !== "open") return;
+    const { entity } = this.#phase;
+    this.#phase = { kind: "closing" };
     this.#idleTimer?.cancel();
-    this.#unneeded.resolve();
+    await undefined; // The program's code must not run inside a call of `release`.
+    this.owner.stop();
+    try {
+      await this.#host.outsideCaller(() => dispose(entity));
+    } catch (error) {
+      noteCallbackError(error);
+      // Even after a loss, because it may have lost data.
+      this.#host.report(error, this.id, "close");
+    }
+    this.#end();
+  }
+
+  #end(): void {
+    this.#phase = { kind: "closing" };
+    this.#host.onClosed(this);
+    this.owner.end();
+    this.#closed?.resolve();
   }
 }
 

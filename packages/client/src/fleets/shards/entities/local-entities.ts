@@ -1,7 +1,7 @@
 import { captureContext } from "../../../host/async-context.ts";
 import { onAbort } from "../../../support/async/abort.ts";
 import type { Shard } from "../worker/shard.ts";
-import { type CopySettings, EntityCopy } from "./entity-copy.ts";
+import { type CopyHost, EntityCopy } from "./entity-copy.ts";
 
 interface ServedShard<Entity extends object> {
   readonly shard: Shard;
@@ -16,14 +16,17 @@ interface ServedShard<Entity extends object> {
  *   shard, because a copy can outlast a lost shard, and a resize then gives its id to another.
  */
 export class LocalEntities<Entity extends object> {
-  readonly #settings: CopySettings<Entity>;
+  readonly #host: CopyHost<Entity>;
   readonly #copies = new Map<string, EntityCopy<Entity>>();
+  /** By id, while their bodies run. The worker never runs two bodies of one shard. */
   readonly #shards = new Map<string, ServedShard<Entity>>();
-  /** An entity is shared, so it must not join the locks or the trace of its first caller. */
-  readonly #outsideCaller = captureContext();
 
-  constructor(settings: CopySettings<Entity>) {
-    this.#settings = settings;
+  constructor(settings: Omit<CopyHost<Entity>, "outsideCaller" | "onClosed">) {
+    const onClosed = (copy: EntityCopy<Entity>): void => {
+      this.#copies.delete(copy.id);
+      this.#shards.get(copy.shard.id)?.copies.delete(copy);
+    };
+    this.#host = { ...settings, outsideCaller: captureContext(), onClosed };
   }
 
   /** The copy of an id, in any phase. */
@@ -40,14 +43,10 @@ export class LocalEntities<Entity extends object> {
   /** Starts a copy. Requires: the id has none, and its shard is served. */
   open(id: string, shardId: string): EntityCopy<Entity> {
     const { shard, copies } = this.#shards.get(shardId)!;
-    const copy = new EntityCopy(id, shard, this.#settings);
+    const copy = new EntityCopy(id, shard, this.#host);
     this.#copies.set(id, copy);
     copies.add(copy);
-    const onClosed = () => {
-      this.#copies.delete(id);
-      copies.delete(copy);
-    };
-    void this.#outsideCaller(() => copy.live(onClosed));
+    void copy.open();
     return copy;
   }
 
@@ -58,7 +57,6 @@ export class LocalEntities<Entity extends object> {
     this.#shards.set(shard.id, { shard, copies });
     // Both are synchronous, so the signals of the entities abort together with those of the shard.
     onAbort(shard.ending, () => {
-      this.#shards.delete(shard.id);
       for (const copy of copies) copy.stop();
       stopped.resolve();
     });
@@ -67,5 +65,6 @@ export class LocalEntities<Entity extends object> {
     });
     await stopped.promise;
     await Promise.all(copies.values().map(({ closed }) => closed));
+    this.#shards.delete(shard.id);
   }
 }

@@ -81,14 +81,13 @@ abstract class AnyPlace implements Disposable {
   protected onReleased(): void {}
 }
 
-/** Requires: the copy is open. */
 export class LocalPlace<Entity extends object> extends AnyPlace {
   readonly local: Entity;
   readonly #copy: EntityCopy<Entity>;
 
-  constructor(copy: EntityCopy<Entity>) {
+  constructor(copy: EntityCopy<Entity>, entity: Entity) {
     super(copy.shard.fence, copy.shard.ending);
-    this.local = copy.entity;
+    this.local = entity;
     this.#copy = copy;
     copy.addUser();
   }

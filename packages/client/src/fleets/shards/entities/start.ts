@@ -39,8 +39,7 @@ export async function startWorker<Entity extends object>(
   const group = JSON.stringify(keys.name);
   const warnings = new ErrorReporter(`following the shards ${group}`, WARNING_CODE);
   const report = (error: unknown, id: string | null = null, step = ""): void => {
-    if (onError !== undefined)
-      warnings.callOnError(() => onError(error, id), `entities of ${group}`);
+    if (onError) warnings.callOnError(() => onError(error, id), `the entities of ${group}`);
     else if (id === null) warnings.report(error);
     else warnings.describe(`the entity ${JSON.stringify(id)} of ${group} failed to ${step}`, error);
   };
