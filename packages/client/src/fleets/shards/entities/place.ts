@@ -36,10 +36,10 @@ export type Place<Entity extends object, Meta extends Json = Json> = Disposable 
     | {
         /** The result of `open`. */
         readonly local: Entity;
-        readonly meta?: undefined;
+        readonly meta?: never;
       }
     | {
-        readonly local?: undefined;
+        readonly local?: never;
         /** The `meta` option of the owner; null if it has none. */
         readonly meta: Meta;
       }
