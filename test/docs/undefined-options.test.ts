@@ -119,6 +119,12 @@ const CALLS: Readonly<Record<string, Call>> = {
     }, of("ShardRunOptions"));
     return await started.promise;
   },
+  async entities(client, of) {
+    const options = { ...of("EntitiesOptions"), open: (id: string) => ({ id }) };
+    await using entities = await client.shards("a", { count: 1 }).entities(options);
+    using place = await entities.find("b", of("CallOptions"));
+    return place.local;
+  },
   async discovery({ services }, of) {
     const instance = { ...of("Instance"), addr: new URL(server.endpoint).host };
     const options = { ...of("RegisterOptions"), drain: 0, publish: of("PublishOptions") };

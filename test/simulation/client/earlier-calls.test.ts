@@ -170,8 +170,8 @@ const OTHERS: Record<string, RegExp> = {
   "a shutdown waits for the holder or the call that it belongs to":
     /^(Hold|Ownership|Term|Job|Transaction|Requirable)\./,
   "it runs or waits until it is stopped":
-    /^(Watch\.|\w+\.(changes|timings)$|Election\.(lead|observe)$|Shards\.(run|joined)$|ShardOwners\.waitFor|Client\.schedule)/,
-  "it makes no request of the cluster": /^Service\./,
+    /^(Watch\.|\w+\.(changes|timings)$|Election\.(lead|observe)$|Shards\.(run|joined|entities)$|ShardOwners\.waitFor|Client\.schedule)/,
+  "it makes no request of the cluster": /^(Service|Entities)\./,
   "it closes something": /\.(close|stop|quit)$/,
   "it calls Redlock": /^(Lock|RedlockV4)\./,
 };

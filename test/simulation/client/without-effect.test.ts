@@ -110,6 +110,7 @@ async function callsOf(client: Client, sim: Simulation): Promise<Call[]> {
     ...each(shards, "setIds addIds removeIds", ["a"]),
     [shards, "resize", 2],
     [await shards.owners(), "waitFor", "0"],
+    [await client.shards("entities", { count: 1 }).entities({ open: Object }), "find", "a"],
     [services, "register", "a", { addr: "a:1" }],
     [services, "use", "a"],
     [registration, "update", { weight: 2 }],
