@@ -14,6 +14,7 @@ import type { Commands, WorkerSettings } from "./worker.ts";
 const TITLE = "Entities";
 const NAMES = ["a", "b", "c"] as const;
 const SHARD_COUNT = 256;
+const TTL_MS = 10_000;
 /** The benchmarks run in the root of the repository. */
 const WORKER_FILE = resolve("test/bench/entities/worker.ts");
 
@@ -133,17 +134,17 @@ export const entitiesSection: Section = {
   title: TITLE,
   rows: ROWS,
   async run({ rows, effort: { rounds, isQuick }, progress }) {
-    const [idCount, ttl] = isQuick ? [1_000, 3_000] : [100_000, 10_000];
+    const idCount = isQuick ? 1_000 : 100_000;
     await using cluster = await start({ members: 1 }, "conclave");
     await using client = await connect(cluster.endpoints);
     const { endpoints } = cluster;
-    const session = { ttl, fastFailover: false };
+    const session = { ttl: TTL_MS, fastFailover: false };
     const method = [
       `## ${TITLE}`,
       "",
       `Three processes have ${idCount.toLocaleString("en")} open entities in ${SHARD_COUNT} shards, on one member. Opening and disposing of one does no I/O, so add the time of your database.`,
       "Then one process is ended. The others find each of its ids as soon as `moved` aborts, and the time runs from the signal until all are open again.",
-      `The TTL is ${ttl / 1_000} s. Each of the ${rounds} rounds starts new processes.`,
+      `The TTL is ${TTL_MS / 1_000} s. Each of the ${rounds} rounds starts new processes.`,
     ];
     const [page, details] = [[...method, "", HEADING], [...method]];
     for (const { name, title, measure } of ROWS.filter((row) => rows.includes(row.name))) {
