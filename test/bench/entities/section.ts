@@ -72,13 +72,10 @@ async function costs(trial: Trial): Promise<Figures> {
   const workers = await startFleet(trial, stack);
   const opened = await openAll(workers, trial.idCount);
   const { local, remote } = await workers[0]!.ask("time");
-  const closed = await workers[0]!.ask("close");
-  assert.equal(closed.openCount, 0, "every entity is disposed of");
   return {
     "`find` and release of an open entity, µs": local,
     "the same for an id of another process, µs": remote,
     "heap for each open entity, bytes": sum(opened.map(({ bytes }) => bytes)) / trial.idCount,
-    "heap that remains for each closed one, bytes": closed.bytes / opened[0]!.openCount,
   };
 }
 

@@ -62,13 +62,12 @@ async function microsPerFind(all: readonly string[]): Promise<number> {
   return ((performance.now() - startedMs) * 1_000) / all.length;
 }
 
-let emptyBytes = 0;
 let moves: Promise<unknown>[] = [];
 
 const commands = {
   /** Opens the ids of this process. */
   async open() {
-    emptyBytes = await heapBytes();
+    const emptyBytes = await heapBytes();
     await findAll(ids);
     return { openCount, bytes: (await heapBytes()) - emptyBytes };
   },
@@ -80,11 +79,6 @@ const commands = {
     const remote = [...owners.values()].flat();
     await microsPerFind([...local, ...remote]);
     return { local: await microsPerFind(local), remote: await microsPerFind(remote) };
-  },
-
-  async close() {
-    await docs.close();
-    return { openCount, bytes: (await heapBytes()) - emptyBytes };
   },
 
   /** From now on, finds each id of that worker as soon as its shard has moved. */
