@@ -69,8 +69,9 @@ const folders = {
     ["lifecycle"],
     ["cli"],
     ["cli/client", "cli/init"],
-    ["cli/help.ts"],
+    ["cli/command-words.ts", "cli/help.ts"],
     ["cli/command.ts"],
+    ["cli/client-program.ts", "cli/program.ts"],
     ["cli.ts", "index.ts", "simulation.ts"],
     ["storage/testing"],
     ["testing"],
@@ -150,10 +151,10 @@ module.exports = {
       name: "rpc-knows-only-sockets",
       severity: "error",
       // route.ts asks the system which loopback interface a socket is on, names.ts resolves host
-      // names, and pem.ts parses certificates.
+      // names, pem.ts parses certificates, and on-demand.ts loads modules for all packages.
       from: {
         path: "^packages/rpc/src",
-        pathNot: "(\\.test|http2/route|client/names|tls/pem)\\.ts$",
+        pathNot: "(\\.test|http2/route|client/names|tls/pem|on-demand)\\.ts$",
       },
       to: { dependencyTypes: ["core"], pathNot: "^(node:)?(net|tls)$" },
     },

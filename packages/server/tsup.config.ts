@@ -6,7 +6,7 @@ export default defineConfig(
   published({
     entries: builtEntries("server"),
     programs: { cli: "server/src/cli.ts" },
-    standalone: { "client-commands": "server/src/cli/client/program.ts" },
+    standalone: { "client-commands": "server/src/cli/client-program.ts" },
     external: /^level$/,
     inject: ["src/bundle/buffer.ts"],
   }),

@@ -13,6 +13,6 @@ const args = process.argv.slice(2);
 const words = args[0]?.startsWith("-") ? args : args.slice(0, 1);
 if (CLIENT_COMMAND_NAMES.some((name) => words.includes(name))) {
   maybeCacheCompiledCode(process.env);
-  await import("./cli/client/program.ts");
+  await import("./cli/client-program.ts");
 }
 await import("./cli/program.ts");
