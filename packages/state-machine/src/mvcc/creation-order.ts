@@ -5,7 +5,7 @@
 import { assert, type ByteString } from "@conclave/base";
 
 /** A range with fewer keys is scanned. A cached range is dropped at half of this. */
-export const ORDERED_KEYS_MIN = 32;
+export const ORDERED_KEYS_MIN = 128;
 /** A range with more keys is scanned, in slices. Ordering this many takes about 50 ms. */
 const ORDERED_KEYS_MAX = 50_000;
 /** Every creation and deletion is compared with each range. Beyond either limit, the least recently used range is dropped. */

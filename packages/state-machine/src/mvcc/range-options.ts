@@ -1,7 +1,5 @@
 import { type RangeRequest, SortOrder, SortTarget } from "@conclave/wire";
-
-/** A read with a lower limit takes only an end of a queue. */
-const FEW_KEYS = 128;
+import { ORDERED_KEYS_MIN } from "./creation-order.ts";
 
 /** The fields of a RangeRequest that select and order pairs. */
 export type RangeOptions = Omit<RangeRequest, "key" | "rangeEnd" | "serializable">;
@@ -10,7 +8,7 @@ export type RangeOptions = Omit<RangeRequest, "key" | "rangeEnd" | "serializable
 export function isEndOfQueue(request: RangeOptions): boolean {
   const { sortTarget, sortOrder, limit, countOnly, minModRevision, maxModRevision } = request;
   const isSorted = sortTarget === SortTarget.CREATE && sortOrder !== SortOrder.NONE;
-  const isFew = limit > 0 && limit < FEW_KEYS;
+  const isFew = limit > 0 && limit < ORDERED_KEYS_MIN;
   return isSorted && isFew && !countOnly && minModRevision === 0 && maxModRevision === 0;
 }
 

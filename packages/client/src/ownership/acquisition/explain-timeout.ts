@@ -92,7 +92,7 @@ export async function withHolder(
   wait: TimedOutWait = UNKNOWN_WAIT,
 ): Promise<ConclaveError> {
   let holder = wait.obstacle === "found" ? unknownHolderOf(names[0]!) : null;
-  const message = await diagnosedMessage(timeout, async () => {
+  const error = await withDiagnosis(timeout, async () => {
     const { queues, deadlineMs } = wait.reads ?? readQueues(context, names, wait.sinceMs);
     const find = async (name: string, at: number) =>
       await findBlocker(context, name, await queues[at]!, wait, deadlineMs);
@@ -103,7 +103,7 @@ export async function withHolder(
     holder = blocker?.holder ?? unknownHolderOf(names[0]!);
     return blocker?.text ?? "it was held by another request, which has ended since";
   });
-  return holder === null ? withMessage(timeout, message) : blockedBy(holder, timeout, message);
+  return holder === null ? error : blockedBy(holder, error, error.message);
 }
 
 /** For a reentrant request that waited for another request under the same lock. */
@@ -133,18 +133,19 @@ function unknownHolderOf(name: string): BlockingHolder {
 /**
  * Requests that time out together share each read.
  * @param sinceMs when the request began
+ * @param read is called at once for each queue that is not being read, and again to repeat a read
  */
 export function readQueues(
   context: ClientContext,
   names: readonly string[],
   sinceMs: number,
+  read: (name: string, timeoutMs: number) => Promise<RangeResult> = (name, timeoutMs) =>
+    readQueue(context, name, timeoutMs),
 ): QueueReads {
   const deadlineMs = context.runtime.clock.nowMs() + DIAGNOSIS_TIMEOUT_MS;
   const shared = context.singleton(SharedReads);
   const queues = names.map((name) =>
-    shared.read(`queue ${name}`, { sinceMs, deadlineMs }, (timeoutMs) =>
-      readQueue(context, name, timeoutMs),
-    ),
+    shared.read(`queue ${name}`, { sinceMs, deadlineMs }, (timeoutMs) => read(name, timeoutMs)),
   );
   return { queues, deadlineMs };
 }
@@ -224,24 +225,14 @@ export async function withDiagnosis(
   timeout: ConclaveError,
   look: () => Promise<string | null>,
 ): Promise<ConclaveError> {
-  return withMessage(timeout, await diagnosedMessage(timeout, look));
-}
-
-async function diagnosedMessage(
-  timeout: ConclaveError,
-  look: () => Promise<string | null>,
-): Promise<string> {
   const found = await look().catch((error: unknown) => {
     if (timeout.cause instanceof ConclaveError) return null; // The timeout already names the earlier failure.
     const why = error instanceof Error ? error.message : String(error);
     return `the cluster is not responding (${why})`;
   });
-  return found === null ? timeout.message : escaped(`${timeout.message}: ${found}`);
-}
-
-function withMessage(error: ConclaveError, message: string): ConclaveError {
-  const { code, outcome, cause } = error;
-  return message === error.message ? error : new ConclaveError(code, outcome, message, { cause });
+  if (found === null) return timeout;
+  const { code, outcome, message, cause } = timeout;
+  return new ConclaveError(code, outcome, escaped(`${message}: ${found}`), { cause });
 }
 
 function describe(runtime: Runtime, holder: BlockingHolder, kv: KeyValue): string {

@@ -11,13 +11,7 @@ import type { LeaveResult } from "../mutex/leave.ts";
 import type { Entry } from "../mutex/mutex.ts";
 import { queuePrefix, type View } from "../mutex/order.ts";
 import { LocalQueues } from "../waiting/local-queue.ts";
-import {
-  DIAGNOSIS_TIMEOUT_MS,
-  FRONT_OF_QUEUE,
-  type QueueReads,
-  readQueue,
-  readQueues,
-} from "./explain-timeout.ts";
+import { FRONT_OF_QUEUE, type QueueReads, readQueue, readQueues } from "./explain-timeout.ts";
 
 /**
  * On etcd, a waiter makes no last attempt if it has seen more keys in its queue. etcd would read
@@ -71,18 +65,18 @@ export class LastAttempts {
     if (!this.#mayAttempt(entry, last)) return null;
     const context = this.#context;
     const { promise: response, resolve: respond } = Promise.withResolvers<LeaveResult | null>();
-    const carried = begun === null && this.#mayCarryReads(entry) ? explained : [];
-    const { queues, deadlineMs } =
-      begun ??
-      (carried.length > 0
-        ? this.#readsFrom(response, carried)
-        : readQueues(context, explained, sinceMs));
+    const carried: string[] = [];
+    let mayCarry = this.#mayCarryReads(entry);
+    const read = (name: string, timeoutMs: number): Promise<RangeResult> =>
+      mayCarry
+        ? this.#queueFrom(response, carried.push(name) - 1, name, timeoutMs)
+        : readQueue(context, name, timeoutMs);
+    const { queues, deadlineMs } = begun ?? readQueues(context, explained, sinceMs, read);
+    mayCarry = false; // A read that is repeated later needs a request of its own.
     // Nobody awaits them after a grant.
     for (const queue of queues) queue.catch(() => {});
 
-    // A waiter that times out is usually near the front, and most of the queue is behind it.
-    const ahead = { ...FRONT_OF_QUEUE, maxCreateRevision: entry.createRevision - 1 };
-    const reads = carried.map((name) => op.getAll(queuePrefix(name), ahead));
+    const reads = carried.map((name) => op.getAll(queuePrefix(name), FRONT_OF_QUEUE));
     entry.leave(last, { conditions, reads }).then(respond, () => respond(null));
     return { queues, deadlineMs, view: this.#viewFrom(response, entry.names[0]!, deadlineMs) };
   }
@@ -109,12 +103,6 @@ export class LastAttempts {
     return isInTime ? ((await response)?.view ?? null) : null;
   }
 
-  #readsFrom(response: Response, names: readonly string[]): QueueReads {
-    const deadlineMs = this.#context.runtime.clock.nowMs() + DIAGNOSIS_TIMEOUT_MS;
-    const queues = names.map((name, at) => this.#queueFrom(response, at, name, deadlineMs));
-    return { queues, deadlineMs };
-  }
-
   /**
    * The range at position `at` of the response. A cluster with slow disks still answers reads, so
    * the queue is also read by itself if that response fails, or takes half of the time.
@@ -123,13 +111,12 @@ export class LastAttempts {
     response: Response,
     at: number,
     name: string,
-    deadlineMs: number,
+    timeoutMs: number,
   ): Promise<RangeResult> {
     const { clock } = this.#context.runtime;
+    const deadlineMs = clock.nowMs() + timeoutMs;
     const carried = response.then((result) => result?.ranges[at] ?? null);
-    const prompt = (await waitAtMost(clock, DIAGNOSIS_TIMEOUT_MS / 2, carried))
-      ? await carried
-      : null;
+    const prompt = (await waitAtMost(clock, timeoutMs / 2, carried)) ? await carried : null;
     if (prompt !== null) return prompt;
     const leftMs = Math.max(1, Math.round(deadlineMs - clock.nowMs()));
     const alone = readQueue(this.#context, name, leftMs);
