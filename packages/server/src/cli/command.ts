@@ -4,7 +4,7 @@ import { isClientCommand } from "./client/usage.ts";
 import { isHelpWanted, withCommandFirst } from "./command-words.ts";
 import { escapingHost } from "./escaping-host.ts";
 import { flushedAfter } from "./flushed-after.ts";
-import type { FindStartProblems, StartServer } from "./serve.ts";
+import { type FindStartProblems, type StartServer, serve } from "./serve.ts";
 import { versionText } from "./texts.ts";
 import { suggestionFor } from "./usage.ts";
 
@@ -18,25 +18,34 @@ export async function runCommandLine(
   findStartProblems: FindStartProblems = async () => [],
 ): Promise<number> {
   const [command = "help", ...rest] = withCommandFirst(host.args);
-  const text = await textAskedFor(command, rest);
+  const asked = textAskedFor(command, rest);
   // A member's exit neither waits for the reader of its log nor depends on it.
-  if (text === null && command === "serve" && !isProxyOfEtcd(rest[0])) {
-    return (await import("./serve.ts")).serve(host, rest, start, findStartProblems);
+  if (asked === null && command === "serve" && !isProxyOfEtcd(rest[0])) {
+    return serve(host, rest, start, findStartProblems);
   }
+  const text = await asked;
   return flushedAfter(host, () =>
     text === null ? dispatch(escapingHost(host), command, rest) : print(host, text),
   );
 }
 
+/** The help imports every command. */
+const loadHelp = () => import("./help.ts");
+
 /** The help or the version, if the arguments ask for one of them. */
-async function textAskedFor(command: string, rest: readonly string[]): Promise<string | null> {
+function textAskedFor(
+  command: string,
+  rest: readonly string[],
+): Promise<string | null> | string | null {
   if (/^-{0,2}h(elp)?$/.test(command)) {
-    const { commandHelpText, flagsText, overviewText } = await import("./help.ts");
     const [topic = "", ...args] = rest;
-    return topic === "flags" ? flagsText() : (commandHelpText(topic, args) ?? overviewText());
+    return loadHelp().then(({ commandHelpText, flagsText, overviewText }) =>
+      topic === "flags" ? flagsText() : (commandHelpText(topic, args) ?? overviewText()),
+    );
   }
-  if (isHelpWanted(command, rest))
-    return (await import("./help.ts")).commandHelpText(command, rest);
+  if (isHelpWanted(command, rest)) {
+    return loadHelp().then(({ commandHelpText }) => commandHelpText(command, rest));
+  }
   const isFlag = (arg: string): boolean => /^--?version$/.test(arg);
   const isVersion =
     command === "version" || isFlag(command) || (command === "serve" && rest.some(isFlag));
@@ -67,9 +76,8 @@ async function dispatch(
     return runClientCommand(host, command, rest);
   }
   const { isOfflineCommand, runOfflineCommand } = await import("./offline-command.ts");
-  const { commandNames } = await import("./help.ts");
   if (isOfflineCommand(command)) return runOfflineCommand(host, command, rest);
-  const nearest = suggestionFor(command, commandNames);
+  const nearest = suggestionFor(command, (await loadHelp()).commandNames);
   const hint = nearest === undefined ? "see conclave help" : `did you mean conclave ${nearest}?`;
   host.printError(`conclave: ${JSON.stringify(command)} is not a command; ${hint}\n`);
   return exitCodes.refused;
