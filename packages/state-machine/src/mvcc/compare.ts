@@ -21,14 +21,20 @@ export function compareHolds(store: MvccStore, compare: CompareView): boolean {
 }
 
 function rangeHolds(store: MvccStore, compare: CompareView, range: KeyRange): boolean {
-  let found = false;
+  const { comparedRanges, index } = store;
+  const isOfValues = compare.target === CompareTarget.VALUE;
+  const satisfiedAt = isOfValues ? comparedRanges.satisfiedAt(compare, range) : 0;
+  let keyCount = 0;
   let holds = true;
   visitRange(store, range, store.readRevision, (key, slot) => {
-    found = true;
+    keyCount += 1;
+    // A current value that is no newer than that revision was current then too.
+    if (index.revisions.main(slot) <= satisfiedAt) return true;
     holds = isResult(compare.result, difference(store, compare, key, slot));
     return holds;
   });
-  return found ? holds : absentHolds(compare);
+  if (holds && isOfValues) comparedRanges.onSatisfied(compare, range, store.revision, keyCount);
+  return keyCount > 0 ? holds : absentHolds(compare);
 }
 
 /** Negative, zero or positive if the key's field is less than, equal to or greater than the operand. */

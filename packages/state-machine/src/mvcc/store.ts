@@ -3,6 +3,7 @@ import { hashOfBytes, type StateDigest } from "../store/digest.ts";
 import { REVISION_KEY_BYTES, revisionKey } from "../store/records.ts";
 import type { RecordSeries, StateStore } from "../store/state-store.ts";
 import { type Change, type Changes, DeleteChange, DeletedKeys, JoinedChanges } from "./changes.ts";
+import { ComparedRanges } from "./compared-ranges.ts";
 import { KeyIndex } from "./key-index.ts";
 import { encodeKeyValue, encodeTombstone, KeyValueView } from "./key-value.ts";
 import { NO_SLOT } from "./revision.ts";
@@ -46,6 +47,7 @@ export interface LeaseAttachments {
 export class MvccStore {
   readonly index = new KeyIndex();
   readonly usage = new StorageUsage(this.index);
+  readonly comparedRanges = new ComparedRanges();
   readonly leases: LeaseAttachments;
   readonly #store: StateStore;
   readonly #cache: ValueCache;
@@ -380,6 +382,7 @@ export class MvccStore {
     this.index.clear();
     this.usage.track([]);
     this.#cache.clear();
+    this.comparedRanges.clear();
     this.#revision = FIRST_REVISION;
     this.#compactRevision = NEVER_COMPACTED;
     this.#sizeBytes = 0;
