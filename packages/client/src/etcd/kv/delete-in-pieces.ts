@@ -7,7 +7,7 @@ import type { Kv } from "./kv.ts";
 /** The keys of the first piece, which are read to find its end. */
 const PIECE_KEYS = 10_000;
 
-/** Whether a write was refused, as it is if it deletes more keys than the member allows. */
+/** Whether a request was refused, as it is if it deletes or compares too many keys. */
 export const mayBeTooManyKeys = (error: unknown): boolean => hasCode(error, "INVALID_ARGUMENT");
 
 /**

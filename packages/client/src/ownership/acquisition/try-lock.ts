@@ -5,14 +5,15 @@
 
 import { type Claim, permitsOf } from "@conclave/wire";
 import { type Comparison, compare } from "../../etcd/kv/compare.ts";
+import { mayBeTooManyKeys } from "../../etcd/kv/delete-in-pieces.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
-import { op } from "../../etcd/kv/op.ts";
+import { op, type RangeResult } from "../../etcd/kv/op.ts";
 import { waitAtMost } from "../../lifecycle/lifecycle.ts";
 import { orAborted, pause } from "../../support/async/abort.ts";
 import { Backoff } from "../../support/runtime/retry.ts";
 import { LastChecks } from "../holds/last-check.ts";
 import { deleteIfSame, PendingReleases } from "../mutex/cleanup.ts";
-import { nobodyIn } from "../mutex/entry.ts";
+import { nobodyIn, onlyReadersIn } from "../mutex/entry.ts";
 import { EntryRequests, queueOf } from "../mutex/entry-requests.ts";
 import { isKeyOf, keyTextOf, longerNameError } from "../mutex/longer-names.ts";
 import type { Entry } from "../mutex/mutex.ts";
@@ -167,8 +168,13 @@ export async function checkQueues(
   signal: AbortSignal,
 ): Promise<FreeQueues | null> {
   const { context, names, keys } = entry;
-  const reads = names.map((name) => op.getAll(queuePrefix(name)));
-  const { results, revision } = await context.readAll({ signal }, ...reads);
+  const { results, revision } = await readUnlessOnlyReaders(entry, signal);
+  // Conditions cannot count, but the entries of one name have different revisions.
+  const atMost = (arrivals: number, name: string) =>
+    compare(queuePrefix(name)).createRevision.lt(revision + arrivals + 1);
+  if (results === null) {
+    return { spare: Infinity, conditions: (arrivals) => names.map((it) => atMost(arrivals, it)) };
+  }
   const abandoned = results.flatMap(({ items }) => items).filter((key) => isAbandoned(entry, key));
   // A late request may have created the entry itself. The next attempt finds it.
   const isOther = (key: KeyValue) => !abandoned.includes(key) && !keys.includes(key.keyText);
@@ -177,16 +183,32 @@ export async function checkQueues(
   const remove = ({ key, createRevision }: KeyValue) =>
     deleteIfSame(context, key, { createRevision }, { signal });
   await Promise.all(abandoned.map(remove));
-  // Conditions cannot count, but the entries of one name have different revisions. An empty queue
-  // may also be entered and left meanwhile.
+  // An empty queue may also be entered and left meanwhile.
   const conditions = (arrivals: number) =>
     names.map((name, at) =>
       arrivals > 0 || results[at]!.items.some(({ leaseId }) => leaseId !== 0n)
-        ? compare(queuePrefix(name)).createRevision.lt(revision + arrivals + 1)
+        ? atMost(arrivals, name)
         : nobodyIn(name),
     );
   const holders = queues.flatMap(({ ahead }) => ahead.map(({ claim }) => claim));
   return { spare: spareBeside(holders, entry.claim), conditions };
+}
+
+/** The results are null if the claim is shared, and every queue has readers and nothing else. */
+async function readUnlessOnlyReaders(
+  { context, names, claim }: NewEntry,
+  signal: AbortSignal,
+): Promise<{ readonly revision: number; readonly results: readonly RangeResult[] | null }> {
+  const reads = names.map((name) => op.getAll(queuePrefix(name)));
+  if (claim.kind !== "shared") return await context.readAll({ signal }, ...reads);
+  const txn = context.txn().if(...names.map(onlyReadersIn));
+  try {
+    const { succeeded, revision, results } = await txn.else(...reads).commitAs("read", { signal });
+    return { revision, results: succeeded ? null : results };
+  } catch (error) {
+    if (!mayBeTooManyKeys(error)) throw error;
+    return await context.readAll({ signal }, ...reads);
+  }
 }
 
 function spareBeside(holders: readonly Claim[], claim: Claim): number {

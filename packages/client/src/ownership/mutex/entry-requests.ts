@@ -14,11 +14,12 @@ import {
 } from "@conclave/wire";
 import type { ClientContext } from "../../etcd/context.ts";
 import type { Comparison } from "../../etcd/kv/compare.ts";
+import { mayBeTooManyKeys } from "../../etcd/kv/delete-in-pieces.ts";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { bytesToSend, type KeyRange } from "../../etcd/kv/keys.ts";
 import { op, type RangeResult, rangeResult } from "../../etcd/kv/op.ts";
 import type { CallLimits } from "../../etcd/transport/transport.ts";
-import type { StoredEntry } from "./entry.ts";
+import { onlyReadersIn, type StoredEntry } from "./entry.ts";
 import {
   decidingCount,
   entriesIn,
@@ -26,11 +27,10 @@ import {
   hasEntryKey,
   type QueueView,
   queuePrefix,
-  SHARED_VALUE_START,
   type View,
 } from "./order.ts";
 import { incompleteResponse, TxnBatcher } from "./txn-batcher.ts";
-import { viewAmongReaders } from "./views-without-read.ts";
+import { queueAmongReaders } from "./views-without-read.ts";
 
 /** An entry with a larger value is not batched, so that a batch stays small. */
 const BATCHED_VALUE_BYTES_MAX = 4_096;
@@ -91,9 +91,17 @@ export class EntryRequests {
     for (const { put } of delayKeys) success.push(put.request(namespace));
     const request = { compare, success, failure };
     const isSmall = keys.length + delayKeys.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX;
-    return isSmall && extendedTimeoutMs === undefined
-      ? this.#creations.send(request, queuePrefix(names[0]!), signal)
-      : this.#creations.sendAlone(request, signal, extendedTimeoutMs);
+    const response =
+      isSmall && extendedTimeoutMs === undefined
+        ? this.#creations.send(request, queuePrefix(names[0]!), signal)
+        : this.#creations.sendAlone(request, signal, extendedTimeoutMs);
+    if (claim.kind !== "shared") return response;
+    // A member limits the values that a request compares, but not those that it reads.
+    return response.catch((error: unknown) => {
+      if (!mayBeTooManyKeys(error)) throw error;
+      const reading = success.flatMap((each) => each.requestTxn?.failure ?? each);
+      return this.#creations.sendAlone({ ...request, success: reading }, signal, extendedTimeoutMs);
+    });
   }
 
   /** A `try` that overtook a release of the same turn would find the lock taken. */
@@ -104,16 +112,22 @@ export class EntryRequests {
   #queueReads({ names, claim }: StoredEntry): RequestOpInit[] {
     const { namespace } = this.#context;
     const reads: RequestOpInit[] = [];
-    for (const name of names) reads.push(...readsOf(namespace.rangeOf(queuePrefix(name)), claim));
-    return claim.kind === "shared" && names.length === 1 ? [unlessOnlyReaders(reads[0]!)] : reads;
+    for (const name of names) {
+      const range = namespace.rangeOf(queuePrefix(name));
+      if (claim.kind === "shared") {
+        const compare = onlyReadersIn(name).requests(namespace);
+        reads.push({ requestTxn: { compare, failure: [{ requestRange: range }] } });
+      } else reads.push(...readsOf(range, claim));
+    }
+    return reads;
   }
 
   /** Interprets the response to {@link create}. @throws ConclaveError PROTOCOL */
   resultOf({ names, claim }: StoredEntry, response: TxnResponse): Created {
-    const nested = response.responses[0]?.responseTxn;
     const revision = response.header?.revision ?? 0;
     const rangeAt = (at: number): RangeResult => {
-      const range = (nested ?? response).responses[at]?.responseRange;
+      const read = response.responses[at];
+      const range = (read?.responseTxn?.responses[0] ?? read)?.responseRange;
       if (range == null) throw incompleteResponse();
       return rangeResult(this.#context.namespace, range, revision);
     };
@@ -121,13 +135,12 @@ export class EntryRequests {
       const others = response.responses.slice(1).flatMap((_, at) => rangeAt(at + 1).items);
       return { createRevision: rangeAt(0).items[0]?.createRevision ?? 0, view: null, others };
     }
-    if (nested?.succeeded) {
-      return { createRevision: revision, view: viewAmongReaders(revision), others: [] };
-    }
-    // A claim for permits has one name, and reads its queue twice.
-    const queues = names.map((_, at) =>
-      claim.kind === "permits" ? bothEnds(rangeAt(0), rangeAt(1)) : createdIn(rangeAt(at), claim),
-    );
+    const queues = names.map((_, at) => {
+      // A claim for permits has one name, and reads its queue twice.
+      if (claim.kind === "permits") return bothEnds(rangeAt(0), rangeAt(1));
+      const hasOnlyReaders = response.responses[at]?.responseTxn?.succeeded;
+      return hasOnlyReaders ? queueAmongReaders() : createdIn(rangeAt(at), claim);
+    });
     const view = queues.every((queue) => queue !== null) ? { revision, queues } : null;
     return { createRevision: revision, view, others: [] };
   }
@@ -185,34 +198,15 @@ export class EntryRequests {
 
 /**
  * The reads that show whether a claim has to wait. For permits, the oldest entries show whether it
- * agrees with the others.
+ * agrees with the others. Requires: the claim is not shared.
  */
 function readsOf({ key, rangeEnd }: KeyRange, claim: Claim): readonly RequestOpInit[] {
-  if (claim.kind === "shared") return [{ requestRange: { key, rangeEnd } }];
   const keysOnly = claim.kind === "exclusive";
   const read = (limit: number, sortOrder: SortOrder): RequestOpInit => ({
     requestRange: { key, rangeEnd, limit, sortTarget: SortTarget.CREATE, sortOrder, keysOnly },
   });
   const newest = read(decidingCount(claim), SortOrder.DESCEND);
   return keysOnly ? [newest] : [read(FRONT_MAX, SortOrder.ASCEND), newest];
-}
-
-const SHARED_VALUES_ABOVE = new TextEncoder().encode(SHARED_VALUE_START);
-const SHARED_VALUES_BELOW = Uint8Array.of(...SHARED_VALUES_ABOVE, 0xff);
-
-/**
- * Makes the read of a queue only if that has anything but shared claims, or nothing. Otherwise each
- * reader would receive the entries of all others. Several names would exceed the operations that a
- * transaction may nest.
- */
-function unlessOnlyReaders(read: RequestOpInit): RequestOpInit {
-  const { key, rangeEnd } = read.requestRange!;
-  const values = { key, rangeEnd, target: CompareTarget.VALUE };
-  const compare = [
-    { ...values, result: CompareResult.GREATER, value: SHARED_VALUES_ABOVE },
-    { ...values, result: CompareResult.LESS, value: SHARED_VALUES_BELOW },
-  ];
-  return { requestTxn: { compare, failure: [read] } };
 }
 
 export function queueOf({ items, more, count }: RangeResult): QueueView {

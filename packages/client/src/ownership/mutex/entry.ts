@@ -12,7 +12,7 @@ import { allOf, type Comparison, compare } from "../../etcd/kv/compare.ts";
 import type { Bytes } from "../../etcd/kv/keys.ts";
 import type { Op } from "../../etcd/kv/op.ts";
 import type { Session } from "../../etcd/session/session.ts";
-import { queuePrefix } from "./order.ts";
+import { queuePrefix, SHARED_VALUE_START } from "./order.ts";
 
 /** A key on a lease of its own that is created and deleted with an entry. */
 export interface DelayKey {
@@ -97,6 +97,18 @@ export function entryKey(name: string, leaseId: bigint, nonce: string, mark = ""
 /** True while no leased key exists below the name. */
 export function nobodyIn(name: string): Comparison {
   return compare({ prefix: queuePrefix(name) }).leaseId.eq(0n);
+}
+
+const SHARED_VALUES_ABOVE = new TextEncoder().encode(SHARED_VALUE_START);
+const SHARED_VALUES_BELOW = Uint8Array.of(...SHARED_VALUES_ABOVE, 0xff);
+
+/**
+ * True if the name has keys below it, and all are shared claims. A reader then need not read the
+ * queue, which would send it the entries of all the others.
+ */
+export function onlyReadersIn(name: string): Comparison {
+  const { value } = compare({ prefix: queuePrefix(name) });
+  return allOf(value.gt(SHARED_VALUES_ABOVE), value.lt(SHARED_VALUES_BELOW));
 }
 
 /**

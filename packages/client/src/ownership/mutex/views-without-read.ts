@@ -3,12 +3,12 @@
  * granted without one. Each function proves what a read would have shown: that the entry's own key
  * existed at the view's revision, and which earlier entries can still block it.
  *
- * Only a timed lock can have several names here. A further use of a retained lock needs no view,
- * because it continues the first grant: see `recipes/locks/retain.ts`.
+ * Only a timed or a shared lock can have several names here. A further use of a retained lock needs
+ * no view, because it continues the first grant: see `recipes/locks/retain.ts`.
  */
 import { assert, type ByteString, byteStringOf } from "@conclave/base";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
-import type { View } from "./order.ts";
+import type { QueueView, View } from "./order.ts";
 
 /**
  * The view after some keys of the queue have been deleted; null if the entry's own key is one.
@@ -61,13 +61,13 @@ export function viewAfterCreationInEmptyQueues(names: readonly string[], revisio
 }
 
 /**
- * The view of a shared claim that was created at `revision`, in a queue of shared claims.
+ * One queue in the view from the creation of a shared claim, if it has only shared claims.
  *
  * Proof: the server checked in the same transaction that every value in the queue begins like that
  * of a shared claim. The view omits those entries, because none of them blocks another.
  */
-export function viewAmongReaders(revision: number): View {
-  return viewOfFirstEntry(revision);
+export function queueAmongReaders(): QueueView {
+  return { ahead: [], isWhole: true };
 }
 
 /**
