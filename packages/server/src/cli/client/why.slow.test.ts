@@ -48,6 +48,16 @@ test("why lists the parties of a cyclic barrier, and deleting one's key breaks i
   expect(await Promise.all(waits)).toEqual(["BARRIER_BROKEN", "BARRIER_BROKEN"]);
 });
 
+test("why asks once for a lease that many readers share", async () => {
+  const { client, why } = await start();
+  const read = () => client.locks.acquire("prices", { mode: "shared" });
+  await Promise.all(Array.from({ length: 30 }, read));
+  const lookups = vi.spyOn(Object.getPrototypeOf(client.leases), "timeToLive");
+  onTestFinished(() => lookups.mockRestore());
+  expect((await why("prices")).match(/lease \w+ expires in/g)).toHaveLength(30);
+  expect(lookups).toHaveBeenCalledTimes(1);
+});
+
 test("why lists every name of a large latch, and the latches of a run", async () => {
   const { client, why } = await start();
   const names = Array.from({ length: 999 }, (_, at) => `part-${at}`);

@@ -10,7 +10,7 @@ import { redlockLines } from "./why-redlock.ts";
 
 /** Maximum number of waiters, and of nested barriers, shown. */
 const WAITING_MAX = 20;
-/** Maximum number of keys that are searched for holders, each of which costs a request. */
+/** Maximum number of keys that are searched for holders, each of which may cost a request. */
 const KEYS_MAX = 10_000;
 
 /** Describes the lock, the election, the barrier or the latch with a name. */
@@ -99,19 +99,20 @@ async function queueLines(
   texts: ReadonlyMap<string, string>,
 ): Promise<string[]> {
   const ownerOf = (entry: QueuedLock) => ownerText(client, entry, texts.get(entry.key) ?? "");
-  const lines: string[] = [];
-  for (const holder of held) {
+  const leaseLines = new Map<bigint, Promise<string>>();
+  const linesOf = async (holder: QueuedLock) => {
     const unless = holder.isTimed ? "this timed lock is extended" : "renewed";
-    lines.push(
+    return [
       holder.mode === "delay"
         ? `"${holder.name}" is blocked by its lock delay: its last holder lost its session`
         : `"${holder.name}" is held by ${await ownerOf(holder)}`,
       ...sinceOf(holder, "  requested"),
       `  fence ${holder.fence.revision}${permitsOf(holder)}`,
-      await leaseLine(client, holder.leaseId, unless),
+      await leaseLines.getOrInsertComputed(holder.leaseId, (id) => leaseLine(client, id, unless)),
       `  key   ${holder.key}`,
-    );
-  }
+    ];
+  };
+  const lines = (await Promise.all(held.map(linesOf))).flat();
   if (pending.length > 0) lines.push(`${pending.length} waiting:`);
   for (const [at, waiting] of pending.slice(0, WAITING_MAX).entries()) {
     lines.push(`  ${at + 1}. ${[await ownerOf(waiting), ...sinceOf(waiting, "since")].join(", ")}`);
