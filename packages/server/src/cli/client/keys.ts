@@ -14,11 +14,22 @@ export async function runPut({ client, args, print }: Connected<"put">): Promise
   return exitCodes.succeeded;
 }
 
+/** `get` collects this many bytes or lines for one write, which costs far more than a key. */
+const WRITE_BYTES = 64 * 1024;
+const WRITE_LINES = 1_024;
+
 /** `conclave get` */
 export async function runGet({ client, args, print }: Connected<"get">): Promise<number> {
   const { items } = await client.kv.getAll(args.target);
-  for (const pair of items)
-    await print(...(args.isValueOnly ? [printedValue(pair.value)] : linesOf(pair)));
+  const lines: Uint8Array[] = [];
+  let sizeBytes = 0;
+  for (const pair of items) {
+    lines.push(...(args.isValueOnly ? [printedValue(pair.value)] : linesOf(pair)));
+    sizeBytes += pair.key.length + pair.value.length;
+    if (sizeBytes < WRITE_BYTES && lines.length < WRITE_LINES && pair !== items.at(-1)) continue;
+    await print(...lines.splice(0));
+    sizeBytes = 0;
+  }
   return exitCodes.succeeded;
 }
 

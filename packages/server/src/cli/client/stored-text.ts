@@ -2,6 +2,8 @@
 import { isatty } from "node:tty";
 import { escaped, escapedLines } from "@conclave/base";
 
+const IS_TERMINAL = isatty(1);
+
 export const printedKey = (key: string | Uint8Array): Uint8Array => printed(key, escaped);
 
 export const printedValue = (value: string | Uint8Array): Uint8Array =>
@@ -9,5 +11,5 @@ export const printedValue = (value: string | Uint8Array): Uint8Array =>
 
 function printed(stored: string | Uint8Array, asText: (text: string) => string): Uint8Array {
   const bytes = typeof stored === "string" ? Buffer.from(stored) : stored;
-  return isatty(1) ? Buffer.from(asText(Buffer.from(bytes).toString())) : bytes;
+  return IS_TERMINAL ? Buffer.from(asText(Buffer.from(bytes).toString())) : bytes;
 }
