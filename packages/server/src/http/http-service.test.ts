@@ -4,18 +4,20 @@
 
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { systemClock } from "@conclave/base";
 import { createRpcServer } from "@conclave/rpc";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
+import { CertificateAuthority, pemOf } from "../../../../test/support/certificates.ts";
 import { parseEtcdVersion } from "../config/values.ts";
 import { silentLogger } from "../observe/logger.ts";
 import { MetricsRegistry } from "../observe/metrics.ts";
 import { Boundary } from "../reporting/boundary.ts";
 import type { GuardedRequest } from "./guarded-request.ts";
-import type { AlarmName, HealthSource } from "./health.ts";
+import { type AlarmName, type HealthSource, textAnswer } from "./health.ts";
 import {
   defaultHttpLimits,
   type HttpGateway,
@@ -504,3 +506,30 @@ describe("DNS rebinding: with a list of hosts the name must be known (CVE-2018-1
     expect(await exchange(port, request)).toMatch(/^HTTP\/1\.1 200 /);
   });
 });
+
+test("a body that arrives over TLS while a large response is being sent does not end the connection", async () => {
+  const answer = (request: GuardedRequest): boolean => {
+    const onBodyEnd = () => request.answer({ status: 200, headers: [], body: "" });
+    if (request.method === "POST") request.readBody({ onBody() {}, onBodyEnd });
+    return request.method === "POST";
+  };
+  const otherwise = textAnswer(200, "x".repeat(32 * 1024 ** 2));
+  const { service } = await serve({ gateway: { answer }, otherwise });
+  await using authority = await CertificateAuthority.create();
+  const listener = createTlsServer(await pemOf(await authority.issue("localhost")));
+  opened.push(() => listener.close());
+  await once(listener.listen(0, "127.0.0.1"), "listening");
+  const { port } = listener.address() as AddressInfo;
+  const client = connectTls({ host: "127.0.0.1", port, rejectUnauthorized: false });
+  const [accepted] = (await once(listener, "secureConnection")) as [Socket];
+  service.accept(accepted);
+  client.write("GET /large HTTP/1.1\r\nHost: localhost\r\n\r\n");
+  await vi.waitUntil(() => accepted.writableNeedDrain, 10_000);
+  const { bytesRead } = accepted;
+  const head =
+    "POST / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 40000\r\n\r\n";
+  client.write(head + "x".repeat(40_000));
+  await vi.waitUntil(() => accepted.bytesRead > bytesRead, 10_000);
+  const received = Buffer.concat(await client.toArray()).toString("latin1");
+  expect(received.match(/HTTP\/1.1 200/g)).toHaveLength(2);
+}, 60_000);

@@ -92,6 +92,8 @@ interface Endpoint {
   answer(request: EndpointRequest): HttpAnswer | Promise<HttpAnswer>;
 }
 
+function ignore(): void {}
+
 const UNKNOWN_PEER: PeerAddress = { remoteAddress: "", remotePort: 0, certificateName: null };
 
 /**
@@ -193,6 +195,9 @@ export class HttpService {
       for (const response of this.#pipelined.get(socket) ?? []) response.destroy().emit("close");
     });
     this.#server.emit("connection", socket);
+    // Node 26 pauses its parser behind an unsent response, but still passes it decrypted records,
+    // and then destroys the connection. A listener makes it read through the stream, which waits.
+    if ("encrypted" in socket) (socket as Socket).on("data", ignore).off("data", ignore);
     if (received !== undefined && received.length > 0) socket.unshift(received);
   }
 
