@@ -3,7 +3,6 @@ import { type Client, connect, type Lock, type Shard } from "@conclave/client";
 import { expect } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import type { ProcessCluster } from "../../support/process-cluster.ts";
-import { PARTNER_RELEASES } from "../../support/releases.ts";
 import { Witness } from "../../support/witness.ts";
 import { releasedSdk } from "../golden/releases.ts";
 import { startWith } from "./releases.ts";
@@ -12,15 +11,17 @@ import { SNAPSHOT_COUNT } from "./secured-cluster.ts";
 const PATIENCE_MS = 120_000;
 /** Leaves CPU time to the members that are starting. */
 const WORK_MS = 200;
+/** Leaves periods without a writer, in which the queue has only readers. */
+const WRITER_PAUSE_MS = 6 * WORK_MS;
 const SDKS = ["older", "newer"] as const;
-const RECIPES = ["lock", "election", "shard", "barrier", "queue"] as const;
+const RECIPES = ["lock", "reader", "writer", "election", "shard", "barrier", "queue"] as const;
 
 type Sdk = (typeof SDKS)[number];
 type Recipe = (typeof RECIPES)[number];
 
 /**
- * A client of the oldest supported SDK and one of the current SDK, which keep sharing a lock, an
- * election, shards, a barrier and a queue. No call may fail.
+ * A client of a released SDK and one of the current SDK, which keep sharing a mutex, a lock with
+ * readers and writers, an election, shards, a barrier and a queue. No call may fail.
  */
 export class MixedFleet implements AsyncDisposable {
   readonly #clients: Record<Sdk, Client>;
@@ -32,11 +33,17 @@ export class MixedFleet implements AsyncDisposable {
   readonly #idle = new Set<`${Sdk} ${Recipe}`>();
   /** The expected values of the keys under `sums/`. */
   readonly #sums: Record<string, number> = {};
+  /** The holders of the lock that has readers and writers. */
+  readonly #inside = new Set<`${Sdk} ${"reader" | "writer"}`>();
   readonly #arrivals = { older: 0, newer: 0 };
   readonly #jobs = { added: [] as string[], run: [] as string[] };
 
-  static async start(open: (sdk: typeof connect) => Promise<Client>): Promise<MixedFleet> {
-    const older = await open(releasedSdk(PARTNER_RELEASES[0]!.version).sdk.connect);
+  /** @param version the release of the older SDK */
+  static async start(
+    version: string,
+    open: (sdk: typeof connect) => Promise<Client>,
+  ): Promise<MixedFleet> {
+    const older = await open(releasedSdk(version).sdk.connect);
     const newer = await open(connect);
     const witnesses = [Witness.start(older, "older"), Witness.start(newer, "newer")] as const;
     return new MixedFleet({ older, newer }, await Promise.all(witnesses));
@@ -108,6 +115,28 @@ export class MixedFleet implements AsyncDisposable {
     };
 
     repeat(() => client.locks.request("contended", (lock) => increment("lock", lock)));
+
+    const read = async (): Promise<void> => {
+      expect([...this.#inside].filter((holder) => holder.endsWith("writer"))).toEqual([]);
+      this.#inside.add(`${sdk} reader`);
+      // A reader counts only if it has shared the lock with that of the other SDK.
+      if (this.#inside.size === SDKS.length) {
+        for (const each of SDKS) this.#idle.delete(`${each} reader`);
+      }
+      await sleep(WORK_MS);
+      this.#inside.delete(`${sdk} reader`);
+    };
+    const write = async (lock: Lock): Promise<void> => {
+      expect([...this.#inside]).toEqual([]);
+      this.#inside.add(`${sdk} writer`);
+      await increment("writer", lock);
+      this.#inside.delete(`${sdk} writer`);
+    };
+    repeat(() => client.locks.request("prices", { mode: "shared" }, read));
+    repeat(async () => {
+      await client.locks.request("prices", write);
+      await sleep(WRITER_PAUSE_MS);
+    });
 
     repeat(async () => {
       await using term = await client.election("primary").campaign();

@@ -13,14 +13,14 @@ import { builtRelease, startWith } from "./releases.ts";
 import { SNAPSHOT_COUNT } from "./secured-cluster.ts";
 
 /** The last release that served other machines without users. */
-const { commit } = releaseIndex.get("1.1.0");
+const { version, commit } = releaseIndex.get("1.1.0");
 const missing = isInHistory(commit)
   ? missingOf([conclaveServer, separateHosts])
   : " (not in this clone's history)";
 
 // The clients' connections arrive from the router, so the members see another machine.
 test.skipIf(missing !== "")(
-  `an open cluster is upgraded, rolled back and upgraded again while both SDKs work${missing}`,
+  `an open cluster of ${version} is upgraded, rolled back and upgraded again while both SDKs work${missing}`,
   { timeout: 900_000 },
   async () => {
     const [previous, current] = [await builtRelease(commit), conclaveServer.path];
@@ -32,7 +32,9 @@ test.skipIf(missing !== "")(
       env: { ETCD_TRUST_NETWORK: "true" },
     });
     onTestFailed(() => console.error(cluster.logTail()));
-    await using fleet = await MixedFleet.start((sdk) => sdk(cluster.endpoints, WITNESS_OPTIONS));
+    await using fleet = await MixedFleet.start(version, (sdk) =>
+      sdk(cluster.endpoints, WITNESS_OPTIONS),
+    );
 
     // A member that lacks the step does not start, and leaves its data to the previous release.
     await cluster.member("m1").terminate();

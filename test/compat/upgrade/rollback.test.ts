@@ -50,12 +50,14 @@ describe.skipIf(missing !== "")(
   `a rollback to ${LAST_RELEASE.version}${missing}`,
   { timeout: TIMEOUT_MS },
   () => {
-    test("after an upgrade keeps the work of both SDKs, the users and the backups", async () => {
+    test("after an upgrade under load, with TLS and users, keeps the backups and the work of that SDK and the current one", async () => {
       const previous = await builtRelease(LAST_RELEASE.commit);
       const secured = await securedCluster(previous, 3);
       const { cluster, urls, signIn } = secured;
       await cluster.startAll();
-      await using fleet = await MixedFleet.start((sdk) => signIn("app", urls, sdk));
+      await using fleet = await MixedFleet.start(LAST_RELEASE.version, (sdk) =>
+        signIn("app", urls, sdk),
+      );
       await using root = await signIn("root", urls);
       const { clusterIdentity } = await root.admin.status();
 
