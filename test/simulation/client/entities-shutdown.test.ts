@@ -60,6 +60,23 @@ simulated("a place in use delays the close of the port by 1 s, and stays valid",
   expect(statesOf(a)).toEqual(["closed"]);
 });
 
+simulated("no process is sent to a worker that is leaving, however long it takes", async (sim) => {
+  const [a, b] = [await startHost(sim, "a"), await startHost(sim, "b")];
+  const id = await idOf(a);
+  const held = await a.docs.find(id);
+  using earlier = await b.docs.find(id);
+  const shutdown = shutDown(a);
+  await sim.advance(100);
+  const found = outcomeOf(whereIs(b, id));
+  await sim.advance("5s");
+  // A request that has been forwarded can still finish, so its caller is not told to stop.
+  expect([shutdown.isListening, found, earlier.moved.aborted]).toEqual([false, {}, false]);
+  held.release();
+  await sim.advance("1s");
+  expect([found, earlier.moved.aborted]).toEqual([{ value: "local" }, true]);
+  await shutdown.finishRequests();
+});
+
 const WITHOUT_SUCCESSOR: Record<string, { own?: HostOptions; other?: HostOptions }> = {
   "a sole worker": {},
   "a worker beside one without capacity": { other: { capacity: 0 } },

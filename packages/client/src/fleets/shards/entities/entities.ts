@@ -138,7 +138,8 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
     const route = routes.to(shardId);
     if (isServed) return { kind: "nowhere", route, closed: copy!.closed };
     // The owner key of this worker exists before its shard starts, and after it has stopped.
-    const isRemote = route.owner !== null && route.owner.worker !== name;
+    const { owner } = route;
+    const isRemote = owner !== null && owner.worker !== name && routes.takesRequests(owner.worker);
     return { kind: isRemote ? "remote" : "nowhere", route };
   }
 

@@ -56,6 +56,11 @@ export class Routes implements AsyncDisposable {
     for (const shardId of [...this.#routes.keys()]) this.invalidate(shardId, reason);
   }
 
+  /** One that is leaving could only pass a request on, and is about to close its port. */
+  takesRequests(worker: string): boolean {
+    return this.group.worker(worker)?.isLeaving === false;
+  }
+
   /** Whether any other worker would take the shards of this one. */
   hasSuccessorOf(worker: string): boolean {
     const active = this.group.active().entries();

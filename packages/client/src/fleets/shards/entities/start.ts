@@ -15,8 +15,8 @@ import { Routes } from "./routes.ts";
 
 /**
  * How long a shutdown waits for the handover before it closes the server's port. Until they have
- * seen the handover, other processes connect to that port, and a connection that arrives just as it
- * closes is reset.
+ * seen that the worker is leaving, other processes connect to that port, and a connection that
+ * arrives just as it closes is reset.
  */
 const HANDOVER_WAIT_MS = 1_000;
 
