@@ -77,6 +77,14 @@ simulated("no process is sent to a worker that is leaving, however long it takes
   await shutdown.finishRequests();
 });
 
+simulated("a request in progress finds a new process that has the name of its own", async (sim) => {
+  const [old] = [await startHost(sim, "old", { name: "a" }), await startHost(sim, "b")];
+  const shutdown = shutDown(old);
+  const next = await startHost(sim, "next", { name: "a" });
+  expect(await whereIs(old, await idOf(next))).toBe("next");
+  await shutdown.finishRequests();
+});
+
 const WITHOUT_SUCCESSOR: Record<string, { own?: HostOptions; other?: HostOptions }> = {
   "a sole worker": {},
   "a worker beside one without capacity": { other: { capacity: 0 } },

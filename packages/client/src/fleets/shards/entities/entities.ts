@@ -126,7 +126,7 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
   /** Starts to open the id if this process owns it, and it has no copy. */
   #lookUp(id: string): Lookup<Entity> {
     this.#closed.signal.throwIfAborted();
-    const { local, routes, name } = this.#worker;
+    const { local, routes } = this.#worker;
     const copy = local.get(id);
     if (copy?.isAvailable) return { kind: "local", copy };
     const { count } = routes.group;
@@ -137,9 +137,7 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
     if (isServed && copy === undefined) return { kind: "local", copy: local.open(id, shardId) };
     const route = routes.to(shardId);
     if (isServed) return { kind: "nowhere", route, closed: copy!.closed };
-    // The owner key of this worker exists before its shard starts, and after it has stopped.
-    const { owner } = route;
-    const isRemote = owner !== null && owner.worker !== name && routes.takesRequests(owner.worker);
+    const isRemote = route.owner !== null && routes.isPeer(route.owner.worker);
     return { kind: isRemote ? "remote" : "nowhere", route };
   }
 

@@ -18,6 +18,7 @@ export class Routes implements AsyncDisposable {
   readonly mirror: Mirror<KeyValue>;
   /** Only for the shards that have been asked for since their last change. */
   readonly #routes = new Map<string, Route>();
+  #own = { name: "", revision: 0 };
 
   constructor(context: ClientContext, keys: ShardKeys, onError: (error: unknown) => void) {
     this.group = new GroupState(keys);
@@ -56,15 +57,26 @@ export class Routes implements AsyncDisposable {
     for (const shardId of [...this.#routes.keys()]) this.invalidate(shardId, reason);
   }
 
-  /** One that is leaving could only pass a request on, and is about to close its port. */
-  takesRequests(worker: string): boolean {
-    return this.group.worker(worker)?.isLeaving === false;
+  /** Records the latest registration of this process. */
+  onJoined(name: string, revision: number): void {
+    this.#own = { name, revision };
+  }
+
+  /**
+   * Whether a worker is another process, which takes requests. Our own owner key exists before its
+   * shard starts and after it has stopped, and a later process may have our name. A worker that is
+   * leaving is about to close its port.
+   */
+  isPeer(name: string): boolean {
+    const worker = this.group.worker(name);
+    if (worker === undefined || worker.isLeaving) return false;
+    return name !== this.#own.name || worker.createRevision > this.#own.revision;
   }
 
   /** Whether any other worker would take the shards of this one. */
-  hasSuccessorOf(worker: string): boolean {
+  get hasSuccessor(): boolean {
     const active = this.group.active().entries();
-    return active.some(([name, { capacity }]) => name !== worker && capacity !== 0);
+    return active.some(([name, { capacity }]) => this.isPeer(name) && capacity !== 0);
   }
 
   /** The `meta` of an owner is in its registration. One that has lost it is about to stop. */

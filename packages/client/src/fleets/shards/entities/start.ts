@@ -22,7 +22,6 @@ const HANDOVER_WAIT_MS = 1_000;
 
 /** A worker that has joined its group. Disposing of it stops it, and never rejects. */
 export interface EntityWorker<Entity extends object> extends AsyncDisposable {
-  readonly name: string;
   readonly local: LocalEntities<Entity>;
   readonly routes: Routes;
   /** The result of `run`. */
@@ -62,8 +61,12 @@ export async function startWorker<Entity extends object>(
   };
   const stop = new AbortController();
   const stopListening = onAbort(run.signal, () => stop.abort(run.signal!.reason));
-  const joined = Promise.withResolvers<string>();
-  const options = { ...run, signal: stop.signal, onJoined: joined.resolve };
+  const joined = Promise.withResolvers<void>();
+  const onJoined = (name: string, revision: number): void => {
+    routes.onJoined(name, revision);
+    joined.resolve();
+  };
+  const options = { ...run, signal: stop.signal, onJoined };
   const running = runWorker(context, keys, declared, body, options);
   const ended = running.catch(joined.reject).finally(stopListening);
   const stopWorker = (): Promise<void> => {
@@ -72,12 +75,12 @@ export async function startWorker<Entity extends object>(
   };
   const dispose = () => stopWorker().then(() => routes[Symbol.asyncDispose]());
   try {
-    const name = await orAborted(joined.promise, starting.signal);
+    await orAborted(joined.promise, starting.signal);
     // Reserved shards get no other owner, so stopping early would only lengthen the gap.
     if (run.rejoinDelayMs === 0) {
-      void ended.then(lifecycle.onDrain(() => handOver(context, routes, name, stopWorker)));
+      void ended.then(lifecycle.onDrain(() => handOver(context, routes, stopWorker)));
     }
-    return { name, local, routes, running, [Symbol.asyncDispose]: dispose };
+    return { local, routes, running, [Symbol.asyncDispose]: dispose };
   } catch (error) {
     await dispose();
     throw error;
@@ -91,10 +94,9 @@ export async function startWorker<Entity extends object>(
 async function handOver(
   { lifecycle, runtime }: ClientContext,
   routes: Routes,
-  name: string,
   stopWorker: () => Promise<void>,
 ): Promise<void> {
-  const hasSuccessor = () => routes.hasSuccessorOf(name) || null;
+  const hasSuccessor = () => routes.hasSuccessor || null;
   const handover = routes.mirror.until(hasSuccessor, lifecycle.finished).then(stopWorker, () => {});
   if (hasSuccessor()) await waitAtMost(runtime.clock, HANDOVER_WAIT_MS, handover);
 }

@@ -86,8 +86,8 @@ export interface ResolvedRunOptions extends Pick<WorkerRecord, "weight" | "capac
   readonly retries: number | null;
   readonly settleMs: number;
   readonly onError: ShardRunOptions["onError"];
-  /** Receives the worker's name whenever it has registered, before it claims any shard. */
-  readonly onJoined?: (name: string) => void;
+  /** Receives the name and create revision of each registration, before it claims any shard. */
+  readonly onJoined?: (name: string, revision: number) => void;
 }
 
 /** The maximum size of a shard id or a worker name. A transaction with 100 of their keys, percent-encoded, must fit into one request. */

@@ -129,9 +129,9 @@ async function work(
       const { items } = await reads.getAll({ key: keys.ids }, {}, signal);
       warnIfDifferent(keys, declared.ids, items[0] ?? null, advice);
     }
-    await join(context, worker, config, { ...options, signal }, () => {
+    await join(context, worker, config, { ...options, signal }, (revision) => {
       hasStarted = true;
-      options.onJoined?.(name);
+      options.onJoined?.(name, revision);
     });
     return "again";
   });
@@ -143,7 +143,7 @@ async function join(
   worker: Worker,
   config: StoredConfig,
   options: ResolvedRunOptions & { readonly signal: AbortSignal },
-  onStarted: () => void,
+  onStarted: (revision: number) => void,
 ): Promise<void> {
   const definition = new DefinitionMirror(context, worker, config);
   await using mirror = definition.mirror;
@@ -158,7 +158,9 @@ async function join(
     await using term = await register(context, worker, record, graceMs, stop.signal);
     term.markInternal();
     term.endWith(stop.signal);
-    await serve(context, { ...worker, term, record }, definition, onStarted);
+    await serve(context, { ...worker, term, record }, definition, () =>
+      onStarted(term.fence.revision),
+    );
   } catch (error) {
     if (!definition.resized.signal.aborted) throw error;
   }
