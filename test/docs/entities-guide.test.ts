@@ -69,6 +69,9 @@ async function post({ port }: Server, id: string, body: string): Promise<number>
   return (await fetch(url, { method: "POST", body })).status;
 }
 
+const isListening = ({ port }: Server): Promise<boolean> =>
+  fetch(`http://${HOST}:${port}`).then(Boolean, () => false);
+
 /** A request that the server has begun. The result sends its body, and returns the status. */
 async function slowPost({ port }: Server, id: string): Promise<(body: string) => Promise<number>> {
   const options = { method: "POST", headers: { expect: "100-continue" }, agent: false };
@@ -234,13 +237,25 @@ describeEachServer(
       expect(await sole.child.result(PATIENCE.timeout)).toMatchObject({ code: 1, stderr });
     });
 
+    test("finishes its requests when all processes stop", { timeout: TIMEOUT_MS }, async () => {
+      const owners = await (await clients.connect()).shards("docs", GROUP).owners();
+      const fleet = await Promise.all([start(), start(), start()]);
+      const ids = await Promise.all(fleet.map(async (each) => (await idsOf(owners, each, 85))[0]!));
+      const slow = await Promise.all(fleet.flatMap((each) => ids.map((id) => slowPost(each, id))));
+      for (const { child } of fleet) child.kill("SIGTERM");
+      for (const each of fleet) await expect.poll(() => isListening(each), PATIENCE).toBe(false);
+      expect(await Promise.all(slow.map((finish) => finish("x")))).toEqual(Array(9).fill(200));
+      expect(await Promise.all(ids.map(textOf))).toEqual(["xxx", "xxx", "xxx"]);
+      const results = await Promise.all(fleet.map(({ child }) => child.result(PATIENCE.timeout)));
+      expect(results).toMatchObject(Array(3).fill({ signal: "SIGTERM", stderr: "" }));
+    });
+
     test("finishes its requests as the sole worker", { timeout: TIMEOUT_MS }, async () => {
       const sole = await start();
       const reader = await read(sole, "a");
       const finishSlow = await slowPost(sole, "a");
       sole.child.kill("SIGTERM");
-      const isListening = () => fetch(`http://${HOST}:${sole.port}`).then(Boolean, () => false);
-      await expect.poll(isListening, PATIENCE).toBe(false);
+      await expect.poll(() => isListening(sole), PATIENCE).toBe(false);
       expect(await finishSlow("last")).toBe(200);
       expect([await reader.closed, reader.text]).toEqual([1012, "last"]);
       expect(await sole.child.result(PATIENCE.timeout)).toMatchObject({

@@ -2,10 +2,13 @@
 // @module-tag shutdown
 // @module-tag needs/cpu
 
+import { once } from "node:events";
 import { expect } from "vitest";
 import {
+  type Doc,
   type Host,
   type HostOptions,
+  IDS,
   idOf,
   outcomeOf,
   simulated,
@@ -114,6 +117,83 @@ simulated("a sole worker hands over to one that joins during its shutdown", asyn
   await sim.advance("1s");
   await startHost(sim, "b", { settle: "1m" });
   expect(await whereIs(a, "x")).toBe("b");
+  await shutdown.finishRequests();
+});
+
+for (const apartMs of [0, 2, 100]) {
+  simulated(`workers that stop ${apartMs} ms apart all finish their requests`, async (sim) => {
+    const store = sim.client();
+    const counts = new Map<Doc, number>();
+    const options: HostOptions = {
+      settle: undefined,
+      load: async (doc) => counts.set(doc, Number((await store.kv.get(doc.id))?.text ?? 0)),
+      save: (doc) => doc.owner.kv.put(doc.id, `${counts.get(doc)}`),
+    };
+    const hosts: Host[] = [];
+    for (const name of ["a", "b", "c"]) hosts.push(await startHost(sim, name, options));
+    await sim.advance("30s");
+    // All ports are closed, so a request can only wait until its id is local.
+    const add = async ({ docs }: Host, id: string): Promise<void> => {
+      for (;;) {
+        using place = await docs.find(id);
+        if (place.local) return void counts.set(place.local, counts.get(place.local)! + 1);
+        await once(place.moved, "abort");
+      }
+    };
+    const serve = async (host: Host, at: number): Promise<void> => {
+      await sim.sleep(at * apartMs);
+      const shutdown = shutDown(host);
+      await sim.sleep("1500ms");
+      await Promise.all(IDS.map((id) => add(host, id)));
+      await shutdown.finishRequests();
+      await host.docs.stopped;
+    };
+    const startMs = sim.nowMs;
+    await Promise.all(hosts.map(serve));
+    expect(sim.nowMs - startMs).toBeLessThan(5_000); // the default grace
+    for (const id of IDS) expect((await store.kv.get(id))?.text).toBe("3");
+    expect(hosts.flatMap(({ errors }) => errors)).toEqual([]);
+    expect((await store.shards("docs").status()).workers).toEqual([]);
+  });
+}
+
+simulated("a worker whose successor turns out to be dead finishes its requests", async (sim) => {
+  const [a, b] = [await startHost(sim, "a"), await startHost(sim, "b")];
+  const id = await idOf(a);
+  await sim.pause(b.client);
+  const shutdown = shutDown(a);
+  await sim.advance("2s");
+  expect(await whereIs(a, id)).toBe("local");
+  await shutdown.finishRequests();
+  sim.resume(b.client);
+});
+
+simulated("a drained worker does not join again for its requests", async (sim) => {
+  const [a, b] = [await startHost(sim, "a", { name: "a" }), await startHost(sim, "b")];
+  await b.client.shards("docs").drain("a");
+  const shutdown = shutDown(a);
+  await sim.advance("1s");
+  await b.docs.close();
+  await sim.advance("1s");
+  await expect(a.docs.find("x", { timeout: "5s" })).rejects.toMatchObject({ code: "TIMEOUT" });
+  await shutdown.finishRequests();
+});
+
+simulated("a copy that outlasts its grace does not disturb a later turn", async (sim) => {
+  const load = ({ id }: Doc) => id === "slow" && sim.sleep("5s");
+  const a = await startHost(sim, "a", { count: 1, grace: "1s", load });
+  const held = await a.docs.find("x");
+  const b = await startHost(sim, "b", { count: 1 });
+  const shutdown = shutDown(a);
+  await sim.advance("3s");
+  await b.docs.close();
+  const [slow, waiting] = [whereIs(a, "slow"), outcomeOf(whereIs(a, "x"))];
+  await sim.advance("3s");
+  expect(waiting).toEqual({});
+  held.release();
+  await sim.advance(1);
+  expect([await whereIs(a, "y"), await slow]).toEqual(["local", "local"]);
+  expect(waiting).toEqual({ value: "local" });
   await shutdown.finishRequests();
 });
 

@@ -102,6 +102,7 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
     using limit = this.#context.limit(what, { ...bounds, signal: bounds.signal ?? undefined });
     limit.alsoEndWith(this.#closed.signal);
     endWithShutdown(this.#context.lifecycle, limit);
+    using _waiter = this.#worker.handover.addWaiter();
     for (let found = first; ; found = this.#lookUp(id)) {
       if (found.kind === "nowhere") await untilChanged(found, limit.signal);
       const place =

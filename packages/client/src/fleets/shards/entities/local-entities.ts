@@ -18,7 +18,7 @@ interface ServedShard<Entity extends object> {
 export class LocalEntities<Entity extends object> {
   readonly #host: CopyHost<Entity>;
   readonly #copies = new Map<string, EntityCopy<Entity>>();
-  /** By id, while their bodies run. The worker never runs two bodies of one shard. */
+  /** By id, the latest body that is running. An earlier one can only be that of a lost shard. */
   readonly #shards = new Map<string, ServedShard<Entity>>();
 
   constructor(settings: Omit<CopyHost<Entity>, "outsideCaller" | "onClosed">) {
@@ -65,6 +65,6 @@ export class LocalEntities<Entity extends object> {
     });
     await stopped.promise;
     await Promise.all(copies.values().map(({ closed }) => closed));
-    this.#shards.delete(shard.id);
+    if (this.#shards.get(shard.id)?.shard === shard) this.#shards.delete(shard.id);
   }
 }

@@ -5,6 +5,9 @@ import { ConclaveError } from "../../../support/errors/errors.ts";
 import type { ShardKeys } from "../group/format.ts";
 import { GroupState, mirrorGroup, type ShardOwner } from "../group/group.ts";
 
+/** The name under which a process that has handed over its shards finishes its requests. */
+export const FINISHING_WORKER = "(finishing)";
+
 /** What this process knows of one shard's owner, until that changes. */
 export interface Route {
   /** Null while there is none to which a request could be sent. */
@@ -14,6 +17,8 @@ export interface Route {
 
 /** Follows the owners of a group, and signals each change to those who rely on that shard. */
 export class Routes implements AsyncDisposable {
+  /** Called after every change of the group. */
+  onChange: () => void = () => {};
   readonly group: GroupState;
   readonly mirror: Mirror<KeyValue>;
   /** Only for the shards that have been asked for since their last change. */
@@ -33,6 +38,7 @@ export class Routes implements AsyncDisposable {
           if (kind === "owner") this.invalidate(subject);
           else if (kind === "config") this.invalidateAll();
         }
+        this.onChange();
       },
     );
   }
@@ -65,11 +71,11 @@ export class Routes implements AsyncDisposable {
   /**
    * Whether a worker is another process, which takes requests. Our own owner key exists before its
    * shard starts and after it has stopped, and a later process may have our name. A worker that is
-   * leaving is about to close its port.
+   * leaving or finishing is about to close its port, or has closed it.
    */
   isPeer(name: string): boolean {
     const worker = this.group.worker(name);
-    if (worker === undefined || worker.isLeaving) return false;
+    if (worker === undefined || worker.isLeaving || name === FINISHING_WORKER) return false;
     return name !== this.#own.name || worker.createRevision > this.#own.revision;
   }
 
@@ -77,6 +83,10 @@ export class Routes implements AsyncDisposable {
   get hasSuccessor(): boolean {
     const active = this.group.active().entries();
     return active.some(([name, { capacity }]) => this.isPeer(name) && capacity !== 0);
+  }
+
+  get isDrained(): boolean {
+    return this.group.drained.has(this.#own.name);
   }
 
   /** The `meta` of an owner is in its registration. One that has lost it is about to stop. */

@@ -1,29 +1,23 @@
-/** Starts the worker whose shards hold the entities, and stops it at the right moment of a shutdown. */
+/** Starts the worker whose shards hold the entities. */
 import type { ClientContext } from "../../../etcd/context.ts";
 import { opened } from "../../../etcd/mirror/mirror.ts";
-import { waitAtMost } from "../../../lifecycle/lifecycle.ts";
 import { ErrorReporter } from "../../../lifecycle/supervisor.ts";
 import { onAbort, orAborted } from "../../../support/async/abort.ts";
 import { refusal } from "../group/definition.ts";
 import { type ShardKeys, WARNING_CODE } from "../group/format.ts";
-import type { ShardsOptions } from "../group/options.ts";
+import type { ResolvedRunOptions, ShardsOptions } from "../group/options.ts";
 import type { Shard } from "../worker/shard.ts";
 import { runWorker } from "../worker/worker.ts";
+import { Handover } from "./handover.ts";
 import { LocalEntities } from "./local-entities.ts";
 import type { ResolvedEntitiesOptions } from "./options.ts";
 import { Routes } from "./routes.ts";
-
-/**
- * How long a shutdown waits for the handover before it closes the server's port. Until they have
- * seen that the worker is leaving, other processes connect to that port, and a connection that
- * arrives just as it closes is reset.
- */
-const HANDOVER_WAIT_MS = 1_000;
 
 /** A worker that has joined its group. Disposing of it stops it, and never rejects. */
 export interface EntityWorker<Entity extends object> extends AsyncDisposable {
   readonly local: LocalEntities<Entity>;
   readonly routes: Routes;
+  readonly handover: Handover;
   /** The result of `run`. */
   readonly running: Promise<void>;
 }
@@ -66,39 +60,22 @@ export async function startWorker<Entity extends object>(
     routes.onJoined(name, revision);
     joined.resolve();
   };
-  const options = { ...run, signal: stop.signal, onJoined };
-  const running = runWorker(context, keys, declared, body, options);
+  const work = (options: ResolvedRunOptions) => runWorker(context, keys, declared, body, options);
+  const handover = new Handover(context, routes, work);
+  const running = handover.run({ ...run, signal: stop.signal, onJoined });
   const ended = running.catch(joined.reject).finally(stopListening);
-  const stopWorker = (): Promise<void> => {
+  const dispose = async (): Promise<void> => {
     stop.abort();
-    return ended;
+    await ended;
+    await routes[Symbol.asyncDispose]();
   };
-  const dispose = () => stopWorker().then(() => routes[Symbol.asyncDispose]());
   try {
     await orAborted(joined.promise, starting.signal);
-    // Reserved shards get no other owner, so stopping early would only lengthen the gap.
-    if (run.rejoinDelayMs === 0) {
-      void ended.then(lifecycle.onDrain(() => handOver(context, routes, stopWorker)));
-    }
-    return { local, routes, running, [Symbol.asyncDispose]: dispose };
+    return { local, routes, handover, running, [Symbol.asyncDispose]: dispose };
   } catch (error) {
     await dispose();
     throw error;
   }
-}
-
-/**
- * Stops the worker as soon as another can take over, because the process is about to close its
- * port. Without one, the worker stops like that of `run`, after the requests in progress.
- */
-async function handOver(
-  { lifecycle, runtime }: ClientContext,
-  routes: Routes,
-  stopWorker: () => Promise<void>,
-): Promise<void> {
-  const hasSuccessor = () => routes.hasSuccessor || null;
-  const handover = routes.mirror.until(hasSuccessor, lifecycle.finished).then(stopWorker, () => {});
-  if (hasSuccessor()) await waitAtMost(runtime.clock, HANDOVER_WAIT_MS, handover);
 }
 
 function needsCount(keys: ShardKeys): Error {
