@@ -184,6 +184,24 @@ describe("moving", () => {
     expect(await whereIs(b, "x")).toBe("local");
   });
 
+  for (const cause of ["open has not", "release every place", "its disposal has not"]) {
+    simulated(`an entity that blocks a move for 30 s is reported: ${cause}`, async (sim) => {
+      const hang = (step: string) => () => cause.startsWith(step) && sim.sleep("1m");
+      const options = { count: 1, name: "a", load: hang("open"), save: hang("its disposal") };
+      const a = await startHost(sim, "a", options);
+      const found = outcomeOf(a.docs.find("x"));
+      await sim.advance(1);
+      if (cause !== "release every place") found.value?.release();
+      await a.client.shards("docs").drain("a");
+      await sim.advance("29s");
+      expect(a.errors).toEqual([]);
+      await sim.advance("1m");
+      const error = { code: "TIMEOUT", message: expect.stringContaining(cause) };
+      expect(a.errors).toMatchObject([{ id: "x", error }]);
+      found.value?.release();
+    });
+  }
+
   simulated("callers of an open that a move interrupts get the next owner", async (sim) => {
     const load = ({ id, owner }: Doc) =>
       id === "slow" ? sim.sleep("5s") : a.client.sleep("1h", { signal: owner.signal });

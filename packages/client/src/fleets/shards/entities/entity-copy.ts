@@ -1,6 +1,7 @@
 import { assert, type Clock, type Timer } from "@conclave/base";
 import { isCausedBy, isStaleFence, noteCallbackError } from "../../../lifecycle/callback-errors.ts";
 import { must } from "../../../support/arguments/arguments.ts";
+import { ConclaveError } from "../../../support/errors/errors.ts";
 import type { Shard } from "../worker/shard.ts";
 import { EntityOwner } from "./entity-owner.ts";
 import type { ResolvedEntitiesOptions } from "./options.ts";
@@ -20,6 +21,12 @@ type Phase<Entity> =
   | { readonly kind: "opening"; readonly opened: PromiseWithResolvers<void> }
   | { readonly kind: "open"; readonly entity: Entity }
   | { readonly kind: "closing" };
+
+const REMEDIES = {
+  opening: "open has not returned, so give its calls a timeout or owner.signal",
+  open: "release every place, at the latest when its moved signal aborts",
+  closing: "its disposal has not ended, so give its calls a timeout",
+};
 
 /**
  * One life of an entity in this process, from the call of `open` to the end of its disposal. It
@@ -104,6 +111,13 @@ export class EntityCopy<Entity extends object> {
     this.owner.stop();
     if (this.#phase.kind === "opening") this.#phase.opened.resolve();
     this.#maybeBecomeIdle();
+  }
+
+  /** Tells the program why its shard cannot move. A lost shard has moved anyway. */
+  reportBlocking(forMs: number): void {
+    if (this.shard.isOver) return;
+    const message = `the entity ${JSON.stringify(this.id)} has kept its shard from moving for ${forMs} ms, so no id of that shard is served; ${REMEDIES[this.#phase.kind]}`;
+    this.#host.report(new ConclaveError("TIMEOUT", "unknown", message), this.id, "close");
   }
 
   #maybeBecomeIdle(): void {

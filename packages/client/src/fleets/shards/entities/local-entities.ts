@@ -3,6 +3,9 @@ import { onAbort } from "../../../support/async/abort.ts";
 import type { Shard } from "../worker/shard.ts";
 import { type CopyHost, EntityCopy } from "./entity-copy.ts";
 
+/** When a shard that cannot stop is reported. By then, calls of `find` for its ids time out. */
+const BLOCKED_AFTER_MS = 30_000;
+
 interface ServedShard<Entity extends object> {
   readonly shard: Shard;
   readonly copies: Set<EntityCopy<Entity>>;
@@ -64,7 +67,10 @@ export class LocalEntities<Entity extends object> {
       for (const { owner } of copies) owner.end();
     });
     await stopped.promise;
+    const report = () => copies.values().next().value?.reportBlocking(BLOCKED_AFTER_MS);
+    const timer = this.#host.clock.setTimer(BLOCKED_AFTER_MS, report);
     await Promise.all(copies.values().map(({ closed }) => closed));
+    timer.cancel();
     if (this.#shards.get(shard.id)?.shard === shard) this.#shards.delete(shard.id);
   }
 }
