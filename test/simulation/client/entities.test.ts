@@ -213,6 +213,20 @@ describe("moving", () => {
     expect([statesOf(a), a.errors]).toEqual([["closed", "closed"], []]);
   });
 
+  simulated("an open that finds another id with its signal does not block a move", async (sim) => {
+    const load = async ({ id, owner }: Doc): Promise<void> => {
+      if (id !== "child") return;
+      await sim.sleep("1s");
+      (await a.docs.find("parent", { signal: owner.signal })).release();
+    };
+    const a = await startHost(sim, "a", { count: 1, name: "a", load });
+    const b = await startHost(sim, "b", { count: 1 });
+    const found = outcomeOf(whereIs(a, "child"));
+    await b.client.shards("docs").drain("a");
+    await sim.advance("2s");
+    expect([found, statesOf(a), a.errors]).toEqual([{ value: "b" }, ["closed"], []]);
+  });
+
   simulated("a caller learns that a paused owner has lost its id, and so does it", async (sim) => {
     const save = ({ owner }: Doc) => owner.kv.put("late", "");
     const [a, b] = [await startHost(sim, "a", { save }), await startHost(sim, "b")];
