@@ -19,7 +19,7 @@ interface Selector {
 }
 
 const STARTS_WORK =
-  /\.(lead|run|work|schedule)\(|services\.register\(|@(OnLeader|OnShard|ClusterCron)\(/;
+  /\.(lead|run|entities|work|schedule)\(|services\.register\(|@(OnLeader|OnShard|ClusterCron)\(/;
 const BLOCK = /^```(?:[cm]?js|javascript|ts|typescript)\n(.*?)^```/gms;
 const PATTERNS = ["README.md", "docs/*.md", "packages/*/README.md", "examples"];
 
@@ -30,6 +30,7 @@ const ENDS_ITSELF = "it is a script that stops its own work to show the result";
 export const NOT_RUN: readonly (Selector & { readonly reason: string })[] = [
   { file: "examples/ticket-shop/", reason: "test/system/ticket-shop stops its real database" },
   { file: "examples/worker-cluster/worker.mjs", reason: "its guide has the same text" },
+  { file: guide("entities"), reason: "entities-guide.test.ts stops its real database" },
   { file: guide("manage-shards"), text: ".drain(", reason: ENDS_ITSELF },
   { file: guide("with-your-framework"), text: "TestModule", reason: ENDS_ITSELF },
   { file: guide("with-your-framework"), text: "traceConclave", reason: "it adds no job" },

@@ -49,13 +49,13 @@ beforeAll(async () => {
   const source = [BEFORE, guide.source, AFTER].join("\n");
   await writeFile(join(directory, "server.mjs"), javaScriptOf({ ...guide, source }, ""));
   postgres = await startPostgres();
-  database = new pg.Pool({ connectionString: postgres.url });
+  // It sees PostgreSQL stop in one test, and after end(), which does not wait for its sockets.
+  database = new pg.Pool({ connectionString: postgres.url }).on("error", () => {});
   await database.query(blocksIn(ENTITIES_GUIDE, "sql")[0]!);
 }, TIMEOUT_MS);
 
 afterAll(async () => {
-  // end() does not wait for the sockets to close, so they may still see PostgreSQL stop.
-  await database?.on("error", () => {}).end();
+  await database?.end();
   await postgres?.[Symbol.asyncDispose]();
   if (directory !== "") await rm(directory, { recursive: true });
 });
@@ -228,6 +228,29 @@ describeEachServer(
       expect(await post(sole, "a", "mine")).toBe(200);
       await database!.query("UPDATE documents SET text = 'theirs', fence = fence + 1");
       expect([await post(sole, "a", "late"), await textOf("a")]).toEqual([503, "theirs"]);
+    });
+
+    test("recovers from an outage of its database", { timeout: TIMEOUT_MS }, async () => {
+      const owners = await (await clients.connect()).shards("docs", GROUP).owners();
+      const fleet = await Promise.all([start(), start()]);
+      const ids = await Promise.all(fleet.map((each) => idsOf(owners, each, 128)));
+      const editors = ids.map(([id]) => edit(fleet[0], id!));
+      const untilServed = () => Promise.all(editors.map((each) => each.untilServed()));
+      const openOthers = () => Promise.all(ids.map(([, id]) => post(fleet[0], id!, "x")));
+      await untilServed();
+      await postgres!.restart(async () => {
+        expect(await openOthers()).toEqual([503, 503]);
+        await sleep(5_000);
+      });
+      await untilServed();
+      expect(await openOthers()).toEqual([200, 200]);
+      await Promise.all(editors.map((each) => each.stop()));
+      for (const { child } of fleet) child.kill("SIGTERM");
+      for (const { child } of fleet) {
+        const { signal, stderr } = await child.result(PATIENCE.timeout);
+        expect(signal).toBe("SIGTERM");
+        expect(stderr).not.toContain("CONCLAVE_");
+      }
     });
 
     test("ends its process if its worker fails", { timeout: TIMEOUT_MS }, async () => {
