@@ -2,7 +2,14 @@
 // @module-tag needs/processes
 // @module-tag ci
 
-import { chmodSync, globSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  globSync,
+  mkdtempDisposableSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -68,5 +75,15 @@ test.skipIf(process.platform === "win32")(
     expect([await put(), cached().length]).toEqual(["OK\n", 1]);
     writeFileSync(cached()[0]!, "damaged");
     expect(await put()).toBe("OK\n");
+
+    for (const name of [".cache", ".cache/conclave"]) {
+      const directory = join(home.path, name);
+      // Whatever the umask is, others cannot reach the directories that Node creates below.
+      expect(statSync(directory).mode & 0o777).toBe(0o700);
+      for (const file of cached()) rmSync(file);
+      chmodSync(directory, 0o777);
+      expect([await put(), cached()]).toEqual(["OK\n", []]);
+      chmodSync(directory, 0o700);
+    }
   },
 );

@@ -4,15 +4,25 @@
  * the same reason, root does not use the directory of another user, whose `HOME` it may inherit.
  */
 export function maybeCacheCompiledCode({ XDG_CACHE_HOME, HOME }: NodeJS.ProcessEnv): void {
-  const owned = XDG_CACHE_HOME || HOME;
+  let directory = XDG_CACHE_HOME || HOME;
   // Deno has its own cache, and would ask for permission to read the directory.
-  if (!owned?.startsWith("/") || process.versions.deno !== undefined) return;
+  if (!directory?.startsWith("/") || process.versions.deno !== undefined) return;
   try {
-    const { uid, mode } = process.getBuiltinModule("node:fs").statSync(owned);
-    if (uid !== process.geteuid?.() || (mode & 0o022) !== 0) return;
-    const directory = XDG_CACHE_HOME ? `${owned}/conclave` : `${owned}/.cache/conclave`;
+    if (!isOwn(directory)) return;
+    for (const name of XDG_CACHE_HOME ? ["conclave"] : [".cache", "conclave"]) {
+      directory += `/${name}`;
+      // Node would create it with the permissions that the umask allows.
+      process.getBuiltinModule("node:fs").mkdirSync(directory, { mode: 0o700, recursive: true });
+      if (!isOwn(directory)) return;
+    }
     process.getBuiltinModule("node:module").enableCompileCache(directory);
   } catch {
     // Without the cache, the command is only slower.
   }
+}
+
+/** Whether the directory belongs to this user, and no other can write to it. */
+function isOwn(directory: string): boolean {
+  const { uid, mode } = process.getBuiltinModule("node:fs").statSync(directory);
+  return uid === process.geteuid?.() && (mode & 0o022) === 0;
 }
