@@ -25,3 +25,13 @@ test("a response that was left unread does not see an abort", async () => {
   source.abort(() => new Error("stop"));
   expect([response.status, source.wasAbortSeen]).toEqual([200, false]);
 });
+
+test("a signal is checked when it is read through a proxy that hides its internals", () => {
+  const source: OwnershipSignal = new OwnershipSignal(() => source.abort(() => "lost"));
+  const signal = source.internalSignal;
+  const proxy = new Proxy(signal, {
+    get: (target, name, receiver) =>
+      String(name).startsWith("Symbol(k") ? undefined : Reflect.get(target, name, receiver),
+  });
+  expect([proxy.aborted, proxy.reason]).toEqual([true, "lost"]);
+});

@@ -8,12 +8,12 @@ const abortedOf = Object.getOwnPropertyDescriptor(prototype, "aborted")!.get!;
 const reasonOf = Object.getOwnPropertyDescriptor(prototype, "reason")!.get!;
 
 const CHECK = Symbol("check");
-type CheckedSignal = AbortSignal & { readonly [CHECK]: () => void };
+/** Its check returns the signal itself, because Bun's accessors refuse a proxy of it. */
+type CheckedSignal = AbortSignal & { readonly [CHECK]: () => AbortSignal };
 
 const checked = (read: () => unknown) =>
   function (this: CheckedSignal): unknown {
-    this[CHECK]();
-    return read.call(this);
+    return read.call(this[CHECK]());
   };
 
 /** All signals share it. V8 would keep one with accessors of its own as a slow dictionary. */
@@ -94,9 +94,10 @@ export class OwnershipSignal implements Disposable {
     if (this.#controller !== null) return this.#controller.signal;
     this.#controller = new AbortController();
     const { signal } = this.#controller;
-    const check = (): void => {
+    const check = (): AbortSignal => {
       this.#check();
       if (this.#makeReason !== null) this.#wasAbortSeen = true;
+      return signal;
     };
     Object.setPrototypeOf(signal, CHECKED_PROTOTYPE)[CHECK] = check;
     if (this.#makeReason !== null) this.#dispatch(this.#controller, this.#makeReason());
