@@ -1,4 +1,3 @@
-// @ts-check
 /** Which parts of the API most programs need, and which are advanced. The build fails if a name here does not exist. */
 
 /** The exports that each topic lists first, in this order. All others are listed as advanced or supporting. */
@@ -20,7 +19,7 @@ export const COMMON_EXPORTS = [
 ];
 
 /** The members that their page lists last, as advanced. This also applies where they are inherited. */
-export const ADVANCED_MEMBERS = {
+export const ADVANCED_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   ConnectOptions: ["retry", "transport"],
   Election: ["campaign", "resume"],
   Hold: ["contended", "guard", "guards", "key", "keys", "scope"],

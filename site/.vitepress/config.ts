@@ -1,7 +1,8 @@
 import { dirname, relative } from "node:path";
+import type { DefaultTheme, MarkdownRenderer, UserConfig } from "vitepress";
 import { readJson, root } from "../../scripts/commands.ts";
-import { anchorOf, Manual } from "../manual.mjs";
-import { TOPICS } from "../topics.mjs";
+import { anchorOf, Manual } from "../manual.ts";
+import { TOPICS } from "../topics.ts";
 
 const { description, version } = readJson(`${root}/package.json`);
 const topics = TOPICS.map(({ title }) => ({ text: title, link: `/api.md#${anchorOf(title)}` }));
@@ -10,7 +11,8 @@ const api = [{ text: "API reference", link: "/api.md", items: topics }];
 const base = process.env.SITE_BASE ?? "/";
 
 const [core, ...groups] = new Manual(root).navigation();
-const isInternal = ({ items }) => items[0].link.startsWith("/docs/inside/");
+const isInternal = ({ items }: { items: { link: string }[] }) =>
+  items[0]!.link.startsWith("/docs/inside/");
 const internals = groups.filter(isInternal);
 const collapsed = groups
   .filter((group) => !isInternal(group))
@@ -18,19 +20,19 @@ const collapsed = groups
 const API_PATHS = ["api", "modules", "classes", "functions", "interfaces", "types", "variables"];
 
 /** Opened as a file, a page cannot load its modules or resolve paths from the site's root. This keeps its styles, images and links working. */
-const openedAsFile = (top) => `<script>
+const openedAsFile = (top: string) => `<script>
 if (location.protocol === "file:") for (const name of ["href", "src"]) for (const element of document.querySelectorAll(\`[\${name}^="/"]\`))
   element.setAttribute(name, "${top}" + element.getAttribute(name).slice(${base.length - 1}).replace(/\\/(#|$)/, "/index.html$1"));
 </script>`;
 
 /** VitePress adds the base to links, but not to images. */
-const withBase = (html) => html.replaceAll(' src="/', ` src="${base}`);
+const withBase = (html: string) => html.replaceAll(' src="/', ` src="${base}`);
 
 /**
  * VitePress compiles each page as a Vue template, in which `<name>` and `{{` are syntax. These pages are written for GitHub, so they are passed
  * through as HTML, which also builds much faster.
  */
-function renderAsHtml(markdown) {
+function renderAsHtml(markdown: MarkdownRenderer): void {
   const render = markdown.render.bind(markdown);
   markdown.render = (source, env) => {
     const html = render(source, env);
@@ -40,12 +42,12 @@ function renderAsHtml(markdown) {
 }
 
 /** Highlighting is the largest cost of a build, and each page is rendered again for the search index. */
-function highlightOnce({ options }) {
+function highlightOnce({ options }: MarkdownRenderer): void {
   const { highlight } = options;
-  const known = new Map();
+  const known = new Map<string, string>();
   options.highlight = (...args) => {
     const key = args.join("\0");
-    return known.getOrInsertComputed(key, () => highlight(...args));
+    return known.getOrInsertComputed(key, () => highlight!(...args));
   };
 }
 
@@ -83,7 +85,7 @@ export default {
       "/": [
         { text: "Quick start", link: "/" },
         { text: "Index", link: "/docs/index.md" },
-        core,
+        core!,
         ...collapsed,
       ],
     },
@@ -107,4 +109,4 @@ export default {
       },
     },
   },
-};
+} satisfies UserConfig<DefaultTheme.Config>;

@@ -1,10 +1,11 @@
-// @ts-check
 /** Turns the repository's Markdown files, and the files that they link to, into the pages and the navigation of the site. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, relative } from "node:path";
 
-/** @typedef {{ text: string, link: string }} Link */
-/** @typedef {{ text: string, items: Link[] }} Group */
+interface Group {
+  readonly text: string;
+  readonly items: { readonly text: string; readonly link: string }[];
+}
 
 /** A code block or code span, or a link to a file of the repository with its path and anchor. */
 const CODE_OR_LINK =
@@ -17,8 +18,8 @@ const PATH_SPAN = /^`((?:packages|proto|scripts|site|test)\/[\w./-]+|[A-Z]+\.md)
 const INDEX = "docs/README.md";
 const LANGUAGES = new Map(Object.entries({ ".mjs": "js", ".ts": "ts", ".yaml": "yaml" }));
 
-/** The anchor that a heading has on GitHub, which is what the pages link to. @param {string} heading */
-export function anchorOf(heading) {
+/** The anchor that a heading has on GitHub, which is what the pages link to. */
+export function anchorOf(heading: string): string {
   return heading
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
@@ -26,20 +27,20 @@ export function anchorOf(heading) {
 }
 
 export class Manual {
-  #root;
+  readonly #root: string;
 
-  /** @param {string} root of the repository */
-  constructor(root) {
+  /** @param root of the repository */
+  constructor(root: string) {
     this.#root = root;
   }
 
   /**
    * The README, the pages in `docs`, and everything that they link to.
-   * @returns {Map<string, string | Buffer>} contents by path
+   * @returns contents by path
    * @throws Error if a link has no target
    */
-  pages() {
-    const pages = new Map();
+  pages(): Map<string, string | Buffer> {
+    const pages = new Map<string, string | Buffer>();
     const paths = new Set(["README.md", ...this.#docs()]);
     for (const path of paths) {
       const address = this.#addressOf(path);
@@ -50,7 +51,7 @@ export class Manual {
         continue;
       }
       const markdown = this.#markdownOf(path);
-      const addressOf = (/** @type {string} */ target) => {
+      const addressOf = (target: string) => {
         paths.add(target);
         return this.#addressOf(target);
       };
@@ -69,10 +70,9 @@ export class Manual {
   /**
    * A group for each row of the index's table. A page in `docs` that the table omits joins the
    * last group with a page from its folder.
-   * @returns {Group[]}
    * @throws Error if that table links to no page
    */
-  navigation() {
+  navigation(): Group[] {
     const table =
       this.#read(INDEX)
         .match(/(^\|.*\n)+/gm)
@@ -90,7 +90,7 @@ export class Manual {
       if (path === INDEX) continue;
       // A page without a title only says where its contents have moved.
       if (groups.some(({ paths }) => paths.includes(path)) || !this.#titleOf(path)) continue;
-      const isNeighbor = (/** @type {string} */ other) => dirname(other) === dirname(path);
+      const isNeighbor = (other: string) => dirname(other) === dirname(path);
       (groups.findLast(({ paths }) => paths.some(isNeighbor)) ?? last).paths.push(path);
     }
     return groups.map(({ topic, paths }) => ({
@@ -102,23 +102,21 @@ export class Manual {
     }));
   }
 
-  /** @param {string} path */
-  #read(path) {
+  #read(path: string): string {
     return readFileSync(join(this.#root, path), "utf8");
   }
 
-  /** @param {string} path */
-  #titleOf(path) {
+  #titleOf(path: string): string | undefined {
     return /^# (.*)/.exec(this.#read(path))?.[1]?.replaceAll("`", "");
   }
 
-  #docs() {
+  #docs(): string[] {
     const files = readdirSync(join(this.#root, "docs"), { recursive: true, encoding: "utf8" });
     return files.flatMap((file) => (file.endsWith(".md") ? [`docs/${file}`] : [])).sort();
   }
 
-  /** A link to a folder leads to its README, if it has one. @param {string} from @param {string} link */
-  #targetOf(from, link) {
+  /** A link to a folder leads to its README, if it has one. */
+  #targetOf(from: string, link: string): string {
     const target = join(this.#root, dirname(from), link);
     if (!existsSync(target)) throw new Error(`${from} links to ${link}, which does not exist`);
     const readme = join(target, "README.md");
@@ -127,16 +125,14 @@ export class Manual {
 
   /**
    * The site has no repository to link to, so it includes source files: folders and examples as pages, and the others as plain text.
-   * @param {string} path
    */
-  #addressOf(path) {
+  #addressOf(path: string): string {
     if (/\.(md|png|svg)$/.test(path)) return `/${path.replace(/README\.md$/, "index.md")}`;
     const isPage = path.startsWith("examples/") || statSync(join(this.#root, path)).isDirectory();
     return `/source/${path}.${isPage ? "md" : "txt"}`;
   }
 
-  /** @param {string} path */
-  #markdownOf(path) {
+  #markdownOf(path: string): string {
     if (/^examples\/.+\/README\.md$/.test(path)) {
       return `${this.#read(path)}\n## Files\n\n${this.#listOf(dirname(path), ".")}`;
     }
@@ -149,8 +145,8 @@ export class Manual {
     return `${head}~~~~~~~~${language}\n${this.#read(path)}\n~~~~~~~~\n`;
   }
 
-  /** @param {string} folder @param {string} prefix of the links */
-  #listOf(folder, prefix) {
+  /** @param prefix of the links */
+  #listOf(folder: string, prefix: string): string {
     return readdirSync(join(this.#root, folder), { withFileTypes: true })
       .filter((entry) => entry.isFile() && entry.name !== "README.md")
       .map(({ name }) => `- [\`${name}\`](${prefix}/${name})\n`)

@@ -1,10 +1,14 @@
-// @ts-check
+export interface Topic {
+  readonly title: string;
+  readonly about: string;
+  readonly sources: readonly string[];
+}
+
 /**
  * The topics of the API reference, in order. An export belongs to the topic with the longest prefix of its source file, relative to
  * `packages`, so a new export needs no entry here.
- * @type {readonly { title: string, about: string, sources: readonly string[] }[]}
  */
-export const TOPICS = [
+export const TOPICS: readonly Topic[] = [
   {
     title: "Leaders and shards",
     about:
@@ -76,17 +80,15 @@ export const TOPICS = [
   },
 ];
 
-/** @param {readonly string[]} names */
-function inSdk(...names) {
+function inSdk(...names: readonly string[]): string[] {
   return names.map((name) => `client/src/${name}`);
 }
 
 /**
  * Exports from the packages below the SDK belong to the client.
- * @param {string} file relative to `packages`
- * @returns {(typeof TOPICS)[number]}
+ * @param file relative to `packages`
  */
-export function topicOf(file) {
+export function topicOf(file: string): Topic {
   const matches = TOPICS.flatMap((topic) =>
     topic.sources.filter((source) => file.startsWith(source)).map((source) => ({ topic, source })),
   );

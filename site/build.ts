@@ -3,11 +3,10 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build } from "vitepress";
 import { root } from "../scripts/commands.ts";
-import { writeApiReference } from "./api.mjs";
-import { Manual } from "./manual.mjs";
+import { writeApiReference } from "./api.ts";
+import { Manual } from "./manual.ts";
 
-/** @param {string} outDir */
-export async function buildSite(outDir) {
+export async function buildSite(outDir: string): Promise<void> {
   const site = join(root, "site");
   const sources = join(site, ".cache/pages");
   await writeApiReference(sources);

@@ -1,18 +1,34 @@
 /** Generates the API reference as Markdown: a page for each export, and an index by topic. */
 import { writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { Application, ReflectionGroup, ReflectionKind, TSConfigReader } from "typedoc";
-import { load, MarkdownPageEvent } from "typedoc-plugin-markdown";
+import {
+  Application,
+  type DeclarationReflection,
+  type ProjectReflection,
+  ReferenceType,
+  ReflectionGroup,
+  ReflectionKind,
+  TSConfigReader,
+  type TypeDocOptions,
+} from "typedoc";
+import { load, MarkdownPageEvent, type PluginOptions } from "typedoc-plugin-markdown";
 import { CommandFailed, readJson, root } from "../scripts/commands.ts";
 import { PUBLISHED } from "../scripts/entries.ts";
-import { anchorOf } from "./manual.mjs";
-import { ADVANCED_MEMBERS, COMMON_EXPORTS } from "./tiers.mjs";
-import { TOPICS, topicOf } from "./topics.mjs";
+import { anchorOf } from "./manual.ts";
+import { ADVANCED_MEMBERS, COMMON_EXPORTS } from "./tiers.ts";
+import { TOPICS, type Topic, topicOf } from "./topics.ts";
 
 /** Entries that only this repository imports. */
 const INTERNAL_ENTRIES = ["./simulation", "./internal", "./cluster"];
 /** Among the advanced exports of a topic, values are listed before types. */
 const VALUES = [ReflectionKind.Function, ReflectionKind.Class, ReflectionKind.Variable];
+
+interface Exported {
+  readonly model: DeclarationReflection;
+  readonly url: string;
+  readonly topic: Topic;
+  readonly summary: string;
+}
 
 const INTRODUCTION = `---
 pageClass: api-index
@@ -41,13 +57,13 @@ A duration is a number of milliseconds, or a string such as \`"10s"\`. Calls tha
 Each topic and each page starts with what most programs need, and lists advanced features last.
 `;
 
-/** The names that users import, by source file. @returns {Map<string, string>} */
-function publicEntries() {
-  const entries = new Map();
+/** The names that users import, by source file. */
+function publicEntries(): Map<string, string> {
+  const entries = new Map<string, string>();
   for (const name of PUBLISHED) {
     const directory = join(root, "packages", name);
     const { exports } = readJson(join(directory, "package.json"));
-    for (const [entry, target] of Object.entries(exports)) {
+    for (const [entry, target] of Object.entries<{ "conclave-source": string }>(exports)) {
       if (INTERNAL_ENTRIES.includes(entry)) continue;
       entries.set(join(directory, target["conclave-source"]), `conclave/${name}${entry.slice(1)}`);
     }
@@ -57,10 +73,9 @@ function publicEntries() {
 
 /**
  * Replaces the contents of `out` with the pages.
- * @param {string} out
  * @throws CommandFailed for any warning, such as a broken link or an export without a docstring
  */
-export async function writeApiReference(out) {
+export async function writeApiReference(out: string): Promise<void> {
   const entries = publicEntries();
   const app = await Application.bootstrapWithPlugins(
     {
@@ -84,7 +99,7 @@ export async function writeApiReference(out) {
       hideBreadcrumbs: true,
       parametersFormat: "table",
       pageTitleTemplates: { member: "{name}" },
-    },
+    } satisfies TypeDocOptions & PluginOptions as TypeDocOptions,
     [new TSConfigReader()],
   );
   // The repository's tsconfig.json also includes all tests.
@@ -98,21 +113,22 @@ export async function writeApiReference(out) {
   );
   app.validate(project);
   for (const name of unknownTierNames(project))
-    app.logger.warn(`site/tiers.mjs names ${name}, which does not exist`);
+    app.logger.warn(`site/tiers.ts names ${name}, which does not exist`);
   for (const model of exportsOf(project)) groupAdvancedMembers(model);
 
-  const exported = [];
+  const exported: Exported[] = [];
   app.renderer.on(MarkdownPageEvent.END, (page) => {
-    const { model, url } = page;
+    const { url } = page;
+    const model = page.model as DeclarationReflection;
     if (model.kindOf(ReflectionKind.SomeModule | ReflectionKind.Project)) return;
-    const { fileName } = project.getSymbolIdFromReflection(model);
-    const topic = topicOf(relative(join(root, "packages"), fileName));
+    const { fileName } = project.getSymbolIdFromReflection(model)!;
+    const topic = topicOf(relative(join(root, "packages"), fileName!));
     const summary = summaryOf(model);
     if (summary === "") app.logger.warn(`${model.getFullName()} has no docstring`);
     exported.push({ model, url, topic, summary });
     const place = `[${topic.title}](/api.md#${anchorOf(topic.title)})`;
-    const origin = `${ReflectionKind.singularString(model.kind)} in \`${model.parent.name}\``;
-    const body = page.contents.replace("\n", `\n\n${origin} · ${place}\n`);
+    const origin = `${ReflectionKind.singularString(model.kind)} in \`${model.parent!.name}\``;
+    const body = page.contents!.replace("\n", `\n\n${origin} · ${place}\n`);
     page.contents = `---\npageClass: api-entry\nprev: false\nnext: false\n---\n${body}`;
   });
   await app.generateOutputs(project);
@@ -123,9 +139,10 @@ export async function writeApiReference(out) {
   writeFileSync(join(out, "api.md"), [INTRODUCTION, ...sections].join("\n"));
 }
 
-const exportsOf = (project) => project.children.flatMap((entry) => entry.children);
+const exportsOf = (project: ProjectReflection): DeclarationReflection[] =>
+  project.children!.flatMap((entry) => entry.children!);
 
-function unknownTierNames(project) {
+function unknownTierNames(project: ProjectReflection): string[] {
   const known = exportsOf(project).flatMap(({ name, children = [] }) => [
     name,
     ...children.map((member) => `${name}.${member.name}`),
@@ -137,33 +154,36 @@ function unknownTierNames(project) {
 }
 
 /** Whether a member is listed as advanced for this type, or for one that it extends. */
-function isAdvanced(model, name) {
+function isAdvanced(model: DeclarationReflection, name: string): boolean {
   if (ADVANCED_MEMBERS[model.name]?.includes(name)) return true;
   return (model.extendedTypes ?? []).some(
-    ({ reflection }) => reflection && isAdvanced(reflection, name),
+    (type) =>
+      type instanceof ReferenceType &&
+      type.reflection?.isDeclaration() &&
+      isAdvanced(type.reflection, name),
   );
 }
 
 /** Moves the advanced members of a class or an interface to the end of its page. */
-function groupAdvancedMembers(model) {
+function groupAdvancedMembers(model: DeclarationReflection): void {
   const advanced = new ReflectionGroup("Advanced", model);
   advanced.children = (model.children ?? []).filter(({ name }) => isAdvanced(model, name));
   if (advanced.children.length === 0) return;
-  for (const group of model.groups) {
+  for (const group of model.groups!) {
     group.children = group.children.filter((member) => !advanced.children.includes(member));
   }
-  model.groups = [...model.groups.filter(({ children }) => children.length > 0), advanced];
+  model.groups = [...model.groups!.filter(({ children }) => children.length > 0), advanced];
 }
 
 /** The first sentence of an export's docstring. */
-function summaryOf({ comment, signatures = [] }) {
+function summaryOf({ comment, signatures = [] }: DeclarationReflection): string {
   const parts = [comment, ...signatures.map((each) => each.comment)].find(Boolean)?.summary ?? [];
   const text = parts.map(({ kind, text }) => (kind === "inline-tag" ? `\`${text}\`` : text));
-  return /^(`[^`]*`|.)*?(\.(?= |$)|$)/.exec(text.join("").replaceAll(/\s+/g, " "))[0];
+  return /^(`[^`]*`|.)*?(\.(?= |$)|$)/.exec(text.join("").replaceAll(/\s+/g, " "))![0];
 }
 
-function sectionOf(topic, exported) {
-  const rank = ({ model }) => (model.kindOf(VALUES) ? 0 : 1);
+function sectionOf(topic: Topic, exported: readonly Exported[]): string {
+  const rank = ({ model }: Exported) => (model.kindOf(VALUES) ? 0 : 1);
   const entries = exported.filter((entry) => entry.topic === topic);
   const common = COMMON_EXPORTS.flatMap((name) =>
     entries.filter(({ model }) => model.name === name),
@@ -179,10 +199,10 @@ function sectionOf(topic, exported) {
   ].join("\n\n");
 }
 
-function tableOf(entries) {
+function tableOf(entries: readonly Exported[]): string {
   const rows = entries.map(({ model, url, summary }) => {
     const name = model.kindOf(ReflectionKind.Function) ? `${model.name}()` : model.name;
-    const entry = model.parent.name;
+    const entry = model.parent!.name;
     const origin = entry.startsWith("conclave/client/") ? `<br><small>${entry}</small>` : "";
     return `| [\`${name}\`](/${url})${origin} | ${summary.replaceAll("|", "\\|")} |\n`;
   });
