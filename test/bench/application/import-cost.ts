@@ -9,6 +9,8 @@ import type { Table } from "./table.ts";
 /** The folder `test`, which resolves all the libraries. */
 const folder = fileURLToPath(new URL("../..", import.meta.url));
 
+const RUNS_PER_ROUND = 3;
+
 const LIBRARIES = [
   { title: "`conclave/client`", imports: { createClient: "@conclave/client" } },
   { title: "redlock with ioredis", imports: { default: "redlock", Redis: "ioredis" } },
@@ -40,8 +42,12 @@ async function bundleOf(imports: object): Promise<Uint8Array> {
 export async function importCost({ rounds }: Effort): Promise<Table> {
   const rows: string[][] = [];
   const kB = ({ length }: Uint8Array) => Math.round(length / 1000).toLocaleString("en");
-  for (const { title, imports } of LIBRARIES) {
-    const times = Array.from({ length: rounds }, () => importMs(Object.values(imports)));
+  // The libraries alternate, so that a change in the machine's speed affects them alike.
+  const samples = Array.from({ length: rounds * RUNS_PER_ROUND }, () =>
+    LIBRARIES.map(({ imports }) => importMs(Object.values(imports))),
+  );
+  for (const [at, { title, imports }] of LIBRARIES.entries()) {
+    const times = samples.map((run) => run[at]!);
     const bundle = await bundleOf(imports);
     rows.push([title, `${Math.round(median(times))}`, `${kB(bundle)} (${kB(gzipSync(bundle))})`]);
   }

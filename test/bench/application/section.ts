@@ -1,4 +1,5 @@
 import type { Section } from "../section.ts";
+import { commandCost } from "./command-cost.ts";
 import { containerCost } from "./container-cost.ts";
 import { importCost } from "./import-cost.ts";
 import { routeCost } from "./route-cost.ts";
@@ -9,6 +10,7 @@ const TITLE = "The cost to the application";
 const ROWS = [
   { name: "route", title: "A Fastify route", measure: routeCost },
   { name: "import", title: "Import and bundle", measure: importCost },
+  { name: "command", title: "A command", measure: commandCost },
   { name: "cpu-limit", title: "Under a CPU quota", measure: containerCost },
 ];
 
