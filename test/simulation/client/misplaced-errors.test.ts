@@ -138,6 +138,24 @@ describe("isLeader", () => {
   });
 });
 
+test("a leader that keeps proclaiming can transfer its term", async () => {
+  await inSimulation(async (sim) => {
+    const client = sim.client();
+    const term = await client.election("e").campaign();
+    const next = sim.client().election("e").campaign();
+    await sim.sleep("1s");
+    const successor = (await client.election("e").candidates())[1]!;
+    sim.delay(client, "20ms");
+    const proclaiming = (async () => {
+      for (let count = 0; ; count += 1) await term.proclaim(`${count}`);
+    })().catch((error: unknown) => error);
+    await sim.sleep("210ms");
+    await term.transfer(successor, { timeout: "1s" });
+    expect((await next).key).toBe(successor.key);
+    expect(await proclaiming).toMatchObject({ outcome: "not-applied" });
+  });
+});
+
 test("a candidate waits for the locks of longer names", async () => {
   await inSimulation(async (sim) => {
     const client = sim.client();

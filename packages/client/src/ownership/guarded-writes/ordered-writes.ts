@@ -99,6 +99,11 @@ export class OrderedWrites {
     await this.#track(earlier.then(() => this.#commit([put], { ...limits, signal: limit.signal })));
   }
 
+  /** Makes later calls of {@link rewrite} wait for work that needs the hold's key unchanged. */
+  delayRewrites<Result>(work: Promise<Result>): Promise<Result> {
+    return this.#track(work);
+  }
+
   #track<Result>(write: Promise<Result>): Promise<Result> {
     this.#inProgress.add(write);
     return write.finally(() => this.#inProgress.delete(write));

@@ -243,9 +243,12 @@ export class Term extends Hold {
       mayHaveEffect = true;
       mustCancel ||= mayArrive;
     };
+    // Each `proclaim` would make it start again.
+    const transfer = () =>
+      this.kv.writes.delayRewrites(transferLead(this.context, this, key, options, onEffect));
     this.#transfers += 1;
     try {
-      await this.giveUpBy(() => transferLead(this.context, this, key, options, onEffect));
+      await this.giveUpBy(transfer);
     } catch (error) {
       if (mayHaveEffect)
         this.#settleTransfer(mustCancel).catch(() => {}); // The term ends in that case.
