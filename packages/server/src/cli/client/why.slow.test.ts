@@ -58,6 +58,28 @@ test("why asks once for a lease that many readers share", async () => {
   expect(lookups).toHaveBeenCalledTimes(1);
 });
 
+test("why lists the holders on many leases to a user with a rate limit", async () => {
+  const { client, conclave } = await start();
+  const holdersCount = 120;
+  const hold = async (): Promise<void> => {
+    const { leaseId } = await client.leases.grant("5m");
+    await client.kv.put(`prices/${leaseId.toString(16)}`, '{"mode":"shared"}', { leaseId });
+  };
+  await Promise.all(Array.from({ length: holdersCount }, hold));
+  const { users } = client;
+  for (const name of ["root", "app"]) {
+    await users.add(name, name);
+    await users.addRole(name);
+    await users.grantPermission(name, "readwrite", { prefix: "" });
+    await users.grantRole(name, name);
+  }
+  await users.setLimits("app", { requestsPerSecond: 10 });
+  await users.enableAuth();
+  const { code, output, errors } = await conclave("--user", "app:app", "why", "prices");
+  expect({ code, errors }).toEqual({ code: 0, errors: "" });
+  expect(output.match(/lease \w+ expires in/g)).toHaveLength(holdersCount);
+});
+
 test("why lists every name of a large latch, and the latches of a run", async () => {
   const { client, why } = await start();
   const names = Array.from({ length: 999 }, (_, at) => `part-${at}`);

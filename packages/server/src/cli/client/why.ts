@@ -100,9 +100,11 @@ async function queueLines(
 ): Promise<string[]> {
   const ownerOf = (entry: QueuedLock) => ownerText(client, entry, texts.get(entry.key) ?? "");
   const leaseLines = new Map<bigint, Promise<string>>();
-  const linesOf = async (holder: QueuedLock) => {
+  const lines: string[] = [];
+  // One after another, because concurrent lookups use up their retries under a user's rate limit.
+  for (const holder of held) {
     const unless = holder.isTimed ? "this timed lock is extended" : "renewed";
-    return [
+    lines.push(
       holder.mode === "delay"
         ? `"${holder.name}" is blocked by its lock delay: its last holder lost its session`
         : `"${holder.name}" is held by ${await ownerOf(holder)}`,
@@ -110,9 +112,8 @@ async function queueLines(
       `  fence ${holder.fence.revision}${permitsOf(holder)}`,
       await leaseLines.getOrInsertComputed(holder.leaseId, (id) => leaseLine(client, id, unless)),
       `  key   ${holder.key}`,
-    ];
-  };
-  const lines = (await Promise.all(held.map(linesOf))).flat();
+    );
+  }
   if (pending.length > 0) lines.push(`${pending.length} waiting:`);
   for (const [at, waiting] of pending.slice(0, WAITING_MAX).entries()) {
     lines.push(`  ${at + 1}. ${[await ownerOf(waiting), ...sinceOf(waiting, "since")].join(", ")}`);
