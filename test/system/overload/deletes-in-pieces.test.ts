@@ -61,6 +61,14 @@ test("conclave del keeps its writes within the limit of 512 MiB, although its me
   expect(await client.kv.getAll("long/")).toMatchObject({ count: 0, revision: revision + 2 });
 });
 
+test("conclave del deletes keys of which two do not fit a request as the bounds of a piece", async () => {
+  await using large = await ProcessCluster.start({ flags: ["--max-request-keys=1000000"] });
+  await using client = await connect(large.endpoints, { timeout: "60s" });
+  for (const at of upTo(16)) await client.kv.put(`long/${at}/`.padEnd(1_000 * 1024, "-"), "");
+  expect(await del("long/", large)).toMatchObject({ code: 0, stdout: "16\n" });
+  expect(await client.kv.count("long/")).toBe(0);
+});
+
 test("beyond the limit, deleteAll deletes nothing, and conclave del works in pieces", async () => {
   const binary = upTo(256).map((at) => Buffer.from([...Buffer.from("many/"), 0xff, at]));
   await putAll(["many", "many0", "many/", ...upTo(743).map((at) => `many/${at}`), ...binary]);

@@ -36,7 +36,9 @@ export async function deleteInPieces(
         // In a range, one very long key can exceed a low limit.
         deleted += await remove(items.length === 1 ? { key } : { from, to: next });
       } catch (error) {
-        if (!mayBeTooManyKeys(error) || items.length === 1) throw error;
+        // Two long keys as its bounds can exceed the size of a request.
+        const mayShrink = mayBeTooManyKeys(error) || hasCode(error, "TOO_LARGE");
+        if (!mayShrink || items.length === 1) throw error;
         limit = Math.ceil(items.length / 2);
         continue;
       }
