@@ -49,13 +49,13 @@ beforeAll(async () => {
   const source = [BEFORE, guide.source, AFTER].join("\n");
   await writeFile(join(directory, "server.mjs"), javaScriptOf({ ...guide, source }, ""));
   postgres = await startPostgres();
-  database = new pg.Pool({ connectionString: postgres.url });
+  // It sees PostgreSQL stop in one test, and after end(), which does not wait for its sockets.
+  database = new pg.Pool({ connectionString: postgres.url }).on("error", () => {});
   await database.query(blocksIn(ENTITIES_GUIDE, "sql")[0]!);
 }, TIMEOUT_MS);
 
 afterAll(async () => {
-  // end() does not wait for the sockets to close, so they may still see PostgreSQL stop.
-  await database?.on("error", () => {}).end();
+  await database?.end();
   await postgres?.[Symbol.asyncDispose]();
   if (directory !== "") await rm(directory, { recursive: true });
 });
@@ -68,6 +68,9 @@ async function post({ port }: Server, id: string, body: string): Promise<number>
   const url = `http://${HOST}:${port}/${encodeURIComponent(id)}`;
   return (await fetch(url, { method: "POST", body })).status;
 }
+
+const isListening = ({ port }: Server): Promise<boolean> =>
+  fetch(`http://${HOST}:${port}`).then(Boolean, () => false);
 
 /** A request that the server has begun. The result sends its body, and returns the status. */
 async function slowPost({ port }: Server, id: string): Promise<(body: string) => Promise<number>> {
@@ -227,6 +230,29 @@ describeEachServer(
       expect([await post(sole, "a", "late"), await textOf("a")]).toEqual([503, "theirs"]);
     });
 
+    test("recovers from an outage of its database", { timeout: TIMEOUT_MS }, async () => {
+      const owners = await (await clients.connect()).shards("docs", GROUP).owners();
+      const fleet = await Promise.all([start(), start()]);
+      const ids = await Promise.all(fleet.map((each) => idsOf(owners, each, 128)));
+      const editors = ids.map(([id]) => edit(fleet[0], id!));
+      const untilServed = () => Promise.all(editors.map((each) => each.untilServed()));
+      const openOthers = () => Promise.all(ids.map(([, id]) => post(fleet[0], id!, "x")));
+      await untilServed();
+      await postgres!.restart(async () => {
+        expect(await openOthers()).toEqual([503, 503]);
+        await sleep(5_000);
+      });
+      await untilServed();
+      expect(await openOthers()).toEqual([200, 200]);
+      await Promise.all(editors.map((each) => each.stop()));
+      for (const { child } of fleet) child.kill("SIGTERM");
+      for (const { child } of fleet) {
+        const { signal, stderr } = await child.result(PATIENCE.timeout);
+        expect(signal).toBe("SIGTERM");
+        expect(stderr).not.toContain("CONCLAVE_");
+      }
+    });
+
     test("ends its process if its worker fails", { timeout: TIMEOUT_MS }, async () => {
       const sole = await start();
       await (await clients.connect()).shards("docs").resize(7);
@@ -234,13 +260,25 @@ describeEachServer(
       expect(await sole.child.result(PATIENCE.timeout)).toMatchObject({ code: 1, stderr });
     });
 
+    test("finishes its requests when all processes stop", { timeout: TIMEOUT_MS }, async () => {
+      const owners = await (await clients.connect()).shards("docs", GROUP).owners();
+      const fleet = await Promise.all([start(), start(), start()]);
+      const ids = await Promise.all(fleet.map(async (each) => (await idsOf(owners, each, 85))[0]!));
+      const slow = await Promise.all(fleet.flatMap((each) => ids.map((id) => slowPost(each, id))));
+      for (const { child } of fleet) child.kill("SIGTERM");
+      for (const each of fleet) await expect.poll(() => isListening(each), PATIENCE).toBe(false);
+      expect(await Promise.all(slow.map((finish) => finish("x")))).toEqual(Array(9).fill(200));
+      expect(await Promise.all(ids.map(textOf))).toEqual(["xxx", "xxx", "xxx"]);
+      const results = await Promise.all(fleet.map(({ child }) => child.result(PATIENCE.timeout)));
+      expect(results).toMatchObject(Array(3).fill({ signal: "SIGTERM", stderr: "" }));
+    });
+
     test("finishes its requests as the sole worker", { timeout: TIMEOUT_MS }, async () => {
       const sole = await start();
       const reader = await read(sole, "a");
       const finishSlow = await slowPost(sole, "a");
       sole.child.kill("SIGTERM");
-      const isListening = () => fetch(`http://${HOST}:${sole.port}`).then(Boolean, () => false);
-      await expect.poll(isListening, PATIENCE).toBe(false);
+      await expect.poll(() => isListening(sole), PATIENCE).toBe(false);
       expect(await finishSlow("last")).toBe(200);
       expect([await reader.closed, reader.text]).toEqual([1012, "last"]);
       expect(await sole.child.result(PATIENCE.timeout)).toMatchObject({

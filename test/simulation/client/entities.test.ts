@@ -184,6 +184,24 @@ describe("moving", () => {
     expect(await whereIs(b, "x")).toBe("local");
   });
 
+  for (const cause of ["open has not", "release every place", "its disposal has not"]) {
+    simulated(`an entity that blocks a move for 30 s is reported: ${cause}`, async (sim) => {
+      const hang = (step: string) => () => cause.startsWith(step) && sim.sleep("1m");
+      const options = { count: 1, name: "a", load: hang("open"), save: hang("its disposal") };
+      const a = await startHost(sim, "a", options);
+      const found = outcomeOf(a.docs.find("x"));
+      await sim.advance(1);
+      if (cause !== "release every place") found.value?.release();
+      await a.client.shards("docs").drain("a");
+      await sim.advance("29s");
+      expect(a.errors).toEqual([]);
+      await sim.advance("1m");
+      const error = { code: "TIMEOUT", message: expect.stringContaining(cause) };
+      expect(a.errors).toMatchObject([{ id: "x", error }]);
+      found.value?.release();
+    });
+  }
+
   simulated("callers of an open that a move interrupts get the next owner", async (sim) => {
     const load = ({ id, owner }: Doc) =>
       id === "slow" ? sim.sleep("5s") : a.client.sleep("1h", { signal: owner.signal });
@@ -193,6 +211,20 @@ describe("moving", () => {
     await b.client.shards("docs").drain("a");
     expect(await found).toEqual(["b", "b"]);
     expect([statesOf(a), a.errors]).toEqual([["closed", "closed"], []]);
+  });
+
+  simulated("an open that finds another id with its signal does not block a move", async (sim) => {
+    const load = async ({ id, owner }: Doc): Promise<void> => {
+      if (id !== "child") return;
+      await sim.sleep("1s");
+      (await a.docs.find("parent", { signal: owner.signal })).release();
+    };
+    const a = await startHost(sim, "a", { count: 1, name: "a", load });
+    const b = await startHost(sim, "b", { count: 1 });
+    const found = outcomeOf(whereIs(a, "child"));
+    await b.client.shards("docs").drain("a");
+    await sim.advance("2s");
+    expect([found, statesOf(a), a.errors]).toEqual([{ value: "b" }, ["closed"], []]);
   });
 
   simulated("a caller learns that a paused owner has lost its id, and so does it", async (sim) => {

@@ -3,6 +3,9 @@ import { onAbort } from "../../../support/async/abort.ts";
 import type { Shard } from "../worker/shard.ts";
 import { type CopyHost, EntityCopy } from "./entity-copy.ts";
 
+/** When a shard that cannot stop is reported. By then, calls of `find` for its ids time out. */
+const BLOCKED_AFTER_MS = 30_000;
+
 interface ServedShard<Entity extends object> {
   readonly shard: Shard;
   readonly copies: Set<EntityCopy<Entity>>;
@@ -18,7 +21,7 @@ interface ServedShard<Entity extends object> {
 export class LocalEntities<Entity extends object> {
   readonly #host: CopyHost<Entity>;
   readonly #copies = new Map<string, EntityCopy<Entity>>();
-  /** By id, while their bodies run. The worker never runs two bodies of one shard. */
+  /** By id, the latest body that is running. An earlier one can only be that of a lost shard. */
   readonly #shards = new Map<string, ServedShard<Entity>>();
 
   constructor(settings: Omit<CopyHost<Entity>, "outsideCaller" | "onClosed">) {
@@ -64,7 +67,10 @@ export class LocalEntities<Entity extends object> {
       for (const { owner } of copies) owner.end();
     });
     await stopped.promise;
+    const report = () => copies.values().next().value?.reportBlocking(BLOCKED_AFTER_MS);
+    const timer = this.#host.clock.setTimer(BLOCKED_AFTER_MS, report);
     await Promise.all(copies.values().map(({ closed }) => closed));
-    this.#shards.delete(shard.id);
+    timer.cancel();
+    if (this.#shards.get(shard.id)?.shard === shard) this.#shards.delete(shard.id);
   }
 }
