@@ -1,6 +1,5 @@
 // @module-tag locks
 // @module-tag needs/node
-// @module-tag needs/servers
 
 import { once } from "node:events";
 import { LockLostError } from "@conclave/client";
