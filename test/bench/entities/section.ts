@@ -5,7 +5,6 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@conclave/client";
-import { dayAndMachine } from "../../support/page-section.ts";
 import type { Section } from "../section.ts";
 import { start } from "../servers/runner.ts";
 import { figureText, median } from "../statistics.ts";
@@ -155,10 +154,9 @@ export const entitiesSection: Section = {
       page.push(...linesOf(results));
       details.push("", `### ${title}`, "", HEADING, ...linesOf(results));
     }
-    const machine = `\n\nNode ${process.versions.node}. Measured on ${dayAndMachine()}.\n`;
     return {
-      page: page.join("\n") + machine,
-      details: details.join("\n") + machine,
+      page: `${page.join("\n")}\n`,
+      details: `${details.join("\n")}\n`,
       drawings: new Map(),
     };
   },
