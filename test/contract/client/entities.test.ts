@@ -17,7 +17,7 @@ const open = (id: string) => ({ id });
 describeEachServer("entities", (server) => {
   const clients = clientsOf(server);
 
-  test("an id moves with its last write, and a caller is told", async () => {
+  test("an id moves with its last write, and a caller is notified", async () => {
     const start = async (name: string) => {
       const client = await clients.connect();
       return await client.shards("docs", { count: 1 }).entities({

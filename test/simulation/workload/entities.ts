@@ -22,6 +22,7 @@ interface Counter extends AsyncDisposable {
 type Saved = Map<string, number>;
 
 /**
+ * The labels are rows of ../checks/README.md.
  * E1: an id is open once. Each copy is also recorded as a hold, so K6 compares those of different
  * processes. E2: an entity stays open while it is used, and its last write reaches the next copy.
  */

@@ -543,7 +543,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.#state = state;
   }
 
-  /** The stack of an ordinary release tells nothing, and costs a sixth of the lock. @internal */
+  /** The stack trace of an ordinary release is of no use, and expensive to capture. @internal */
   protected override reasonOfEnd(): ConclaveError {
     const { stackTraceLimit } = Error;
     if (this.#state.kind === "released") Reflect.set(Error, "stackTraceLimit", 0);

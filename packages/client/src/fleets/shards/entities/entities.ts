@@ -81,7 +81,8 @@ export class Entities<Entity extends object, Meta extends Json = Json> implement
    * until {@link close}.
    *
    * @param options a `signal`, and a `timeout` that defaults to 30 s. They do not interrupt `open`
-   * @throws the error of `open`; TypeError for an empty id; ConclaveError TIMEOUT, CANCELLED, CLOSED
+   * @throws the error of `open`; TypeError for an empty id; ConclaveError TIMEOUT, CANCELLED,
+   *   CLOSED
    */
   async find(id: string, options: CallOptions = {}): Promise<Place<Entity, Meta>> {
     checkSurplus(arguments, 2);

@@ -14,7 +14,8 @@ interface ServedShard<Entity extends object> {
 /**
  * The entities of one worker. No id is open twice, for two reasons:
  *
- * - Across processes: a copy starts only under a running shard, whose body lasts until it is closed.
+ * - Across processes: a copy starts only under a running shard, whose body lasts until it is
+ *   closed.
  * - In this process: a copy stays in one table until it is closed. The table is not divided by
  *   shard, because a copy can outlast a lost shard, and a resize then gives its id to another.
  */

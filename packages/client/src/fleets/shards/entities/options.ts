@@ -35,9 +35,14 @@ export interface EntitiesOptions<Entity extends object, Meta extends Json = Json
    * aborts before the disposal, so pass `owner.lost` to a last write.
    */
   readonly open: (id: string, owner: Ownership) => Entity | PromiseLike<Entity>;
-  /** How long an entity stays open after its last place was released, or `FOREVER`. Default `"30s"`. */
+  /**
+   * How long an entity stays open after its last place was released, or `FOREVER`. Default `"30s"`.
+   */
   readonly idle?: Duration | undefined;
-  /** What `find` returns in other processes for the ids of this one, such as its address. At most 16 KiB of JSON. */
+  /**
+   * What `find` returns in other processes for the ids of this one, such as its address. At most
+   * 16 KiB of JSON.
+   */
   readonly meta?: Meta | undefined;
   /**
    * Receives the errors that no `find` rejects with: those of an entity, such as a failed

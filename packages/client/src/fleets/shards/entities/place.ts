@@ -23,7 +23,10 @@ import type { EntityCopy } from "./entity-copy.ts";
  * ```
  */
 export type Place<Entity extends object, Meta extends Json = Json> = Disposable & {
-  /** The fence of the owner. It increases with every owner, so of two views of an id, the one with the lower fence is stale. */
+  /**
+   * The fence of the owner. It increases with every owner, so of two views of an id, the one with
+   * the lower fence is stale.
+   */
   readonly fence: Fence;
   /**
    * Aborts when the entity has to leave this process, or when the other process no longer owns it.
