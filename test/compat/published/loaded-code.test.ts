@@ -87,3 +87,12 @@ test.skipIf(process.platform === "win32")(
     }
   },
 );
+
+test("a command caches nothing with NODE_DISABLE_COMPILE_CACHE", async () => {
+  const { server } = await startConsole();
+  using home = mkdtempDisposableSync(join(tmpdir(), "conclave-home-"));
+  const args = [CLI, "put", "greeting", "hello", `--endpoints=${server.clientUrls[0]}`];
+  const env = { HOME: home.path, XDG_CACHE_HOME: "", NODE_DISABLE_COMPILE_CACHE: "1" };
+  const { stdout } = await runCommand(process.execPath, args, { env });
+  expect([stdout, globSync(join(home.path, ".cache/conclave/*/*"))]).toEqual(["OK\n", []]);
+});
