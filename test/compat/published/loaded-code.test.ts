@@ -4,7 +4,9 @@
 
 import {
   chmodSync,
+  existsSync,
   globSync,
+  mkdirSync,
   mkdtempDisposableSync,
   rmSync,
   statSync,
@@ -85,6 +87,28 @@ test.skipIf(process.platform === "win32")(
       expect([await put(), cached()]).toEqual(["OK\n", []]);
       chmodSync(directory, 0o700);
     }
+  },
+);
+
+test.skipIf(process.platform === "win32")(
+  "a command empties a cache with more than 16 copies, and leaves other files alone",
+  async () => {
+    const { server } = await startConsole();
+    using home = mkdtempDisposableSync(join(tmpdir(), "conclave-home-"));
+    const args = [CLI, "put", "greeting", "hello", `--endpoints=${server.clientUrls[0]}`];
+    const env = { XDG_CACHE_HOME: home.path, NODE_COMPILE_CACHE: undefined };
+    const copiesAfterPut = async () => {
+      await runCommand(process.execPath, args, { env });
+      return globSync(join(home.path, "conclave/v2*/*")).length;
+    };
+    const older = join(home.path, "conclave/v26.0.0-x64-0123abcd-0");
+    mkdirSync(older, { recursive: true, mode: 0o700 });
+    for (let copy = 0; copy < 16; copy++) writeFileSync(join(older, `${copy}`), "");
+    const other = join(home.path, "conclave/values.yaml");
+    writeFileSync(other, "");
+
+    expect([await copiesAfterPut(), await copiesAfterPut()]).toEqual([17, 1]);
+    expect(existsSync(other)).toBe(true);
   },
 );
 

@@ -1,3 +1,6 @@
+/** Node adds a file of 1 MB for each of its versions and each installation, and removes none. */
+const FILES_MAX = 16;
+
 /**
  * Keeps the compiled code of the modules that are loaded from now on in the user's cache
  * directory. Node's default is the shared temporary directory, where others could plant code. For
@@ -15,10 +18,21 @@ export function maybeCacheCompiledCode({ XDG_CACHE_HOME, HOME }: NodeJS.ProcessE
       process.getBuiltinModule("node:fs").mkdirSync(directory, { mode: 0o700, recursive: true });
       if (!isOwn(directory)) return;
     }
+    maybeEmpty(directory);
     process.getBuiltinModule("node:module").enableCompileCache(directory);
   } catch {
     // Without the cache, the command is only slower.
   }
+}
+
+/** Removes Node's folders, which are named after its version, if they have too many files. */
+function maybeEmpty(directory: string): void {
+  const { readdirSync, rmSync } = process.getBuiltinModule("node:fs");
+  const folders = readdirSync(directory)
+    .filter((name) => /^v\d+\.\d+\.\d+-/.test(name))
+    .map((name) => `${directory}/${name}`);
+  if (folders.flatMap((folder) => readdirSync(folder)).length <= FILES_MAX) return;
+  for (const folder of folders) rmSync(folder, { recursive: true });
 }
 
 /** Whether the directory belongs to this user, and no other can write to it. */
