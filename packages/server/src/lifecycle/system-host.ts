@@ -1,6 +1,6 @@
 /** The real disk, network, clock and randomness of a member. The simulator has its own. */
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { type Clock, seededPrng } from "@conclave/base";
 import { eventLoopTurn } from "@conclave/rpc";
 import { AuditLog } from "../auth/audit-log.ts";
@@ -14,6 +14,7 @@ import { withPort } from "../listeners/listener.ts";
 import { drawIdentityId } from "../member/readiness/identity-number.ts";
 import { restartRevision } from "../member/state/restart-revision.ts";
 import type { HostResources } from "../observe/host-resources.ts";
+import { isFileOutput, pathOfOutput } from "../observe/log-outputs.ts";
 import type { Logger } from "../observe/logger.ts";
 import { markForced } from "../offline/force-new-cluster.ts";
 import { peerChannels } from "../peer/peer-channels.ts";
@@ -89,7 +90,16 @@ async function openAuditLog(
   { config, clock, logger, parts }: Startup,
   path: string,
 ): Promise<AuditLog> {
-  parts.auditLog = await AuditLog.open(path, clock, logger, config.logRotation);
+  // The member's log keeps its file open, so it would go on writing to one that was rotated away.
+  const isShared = config.logOutputs.some(
+    (output) => isFileOutput(output) && resolve(pathOfOutput(output)) === resolve(path),
+  );
+  if (isShared && config.logRotation !== null) {
+    logger.warn(
+      `the audit log does not count toward the size at which ${path} is rotated, because that file is also in --log-outputs; give the audit log its own file`,
+    );
+  }
+  parts.auditLog = await AuditLog.open(path, clock, logger, isShared ? null : config.logRotation);
   return parts.auditLog;
 }
 
