@@ -65,8 +65,13 @@ test("conclave del deletes keys of which two do not fit a request as the bounds 
   await using large = await ProcessCluster.start({ flags: ["--max-request-keys=1000000"] });
   await using client = await connect(large.endpoints, { timeout: "60s" });
   for (const at of upTo(16)) await client.kv.put(`long/${at}/`.padEnd(1_000 * 1024, "-"), "");
-  expect(await del("long/", large)).toMatchObject({ code: 0, stdout: "16\n" });
-  expect(await client.kv.count("long/")).toBe(0);
+  await Promise.all(upTo(2_000).map((at) => client.kv.put(`long/short/${at}`, "")));
+  const before = await client.kv.getAll("none/");
+  expect(await del("long/", large)).toMatchObject({ code: 0, stdout: "2016\n" });
+  const after = await client.kv.getAll("long/");
+  expect(after.count).toBe(0);
+  // The pieces grow again after the long keys.
+  expect(after.revision - before.revision).toBeLessThan(100);
 });
 
 test("beyond the limit, deleteAll deletes nothing, and conclave del works in pieces", async () => {

@@ -6,13 +6,15 @@ import type { Kv } from "./kv.ts";
 
 /** The keys of the first piece, which are read to find its end. */
 const PIECE_KEYS = 10_000;
+/** After each accepted piece. At a constant limit, about one piece in five is then refused. */
+const GROWTH = 1.2;
 
 /** Whether a request was refused, as it is if it deletes or compares too many keys. */
 export const mayBeTooManyKeys = (error: unknown): boolean => hasCode(error, "INVALID_ARGUMENT");
 
 /**
- * Deletes the keys with a prefix in ascending order, in pieces that shrink until the member accepts
- * them. A key that is written meanwhile may remain.
+ * Deletes the keys with a prefix in ascending order, in pieces whose size follows what the member
+ * accepts. A key that is written meanwhile may remain.
  * @param remove deletes one piece, and resolves with the number of its keys
  * @returns the number of deleted keys
  * @throws ConclaveError, with the outcome `"unknown"` if some keys have been deleted
@@ -44,6 +46,8 @@ export async function deleteInPieces(
       }
       if (!more) return deleted;
       from = next;
+      // Later keys may be shorter.
+      limit = Math.min(PIECE_KEYS, Math.ceil(limit * GROWTH));
     }
   } catch (error) {
     throw deleted === 0 ? error : inDoubt(error, `${deleted} keys had already been deleted`);
