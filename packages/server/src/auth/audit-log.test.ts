@@ -4,6 +4,8 @@
 import { execFileSync } from "node:child_process";
 import { constants, openSync } from "node:fs";
 import {
+  chmod,
+  chown,
   mkdir,
   mkdtemp,
   readdir,
@@ -12,6 +14,7 @@ import {
   rename,
   rm,
   rmdir,
+  stat,
   symlink,
   writeFile,
 } from "node:fs/promises";
@@ -86,6 +89,18 @@ test("log rotation starts a new audit log when it is full, and deletes the oldes
   expect(others).toEqual(["audit.log"]);
   expect(await usersIn(join(directory, rotated))).toEqual(["before"]);
   expect(await usersIn(path)).toEqual([null, null]);
+});
+
+test.each([0o600, 0o640])("log rotation keeps the audit log's group and mode %i", async (mode) => {
+  const path = join(await directoryForTest(), "audit.log");
+  await writeFile(path, FULL);
+  await chmod(path, mode);
+  // Only root may choose any group.
+  if (process.getuid?.() === 0 && mode !== 0o600) await chown(path, -1, 4);
+  const before = await stat(path);
+  await putOnce(path);
+  expect(await usersIn(path)).toEqual([null]);
+  expect(await stat(path)).toMatchObject({ mode: before.mode, gid: before.gid });
 });
 
 test("log rotation leaves an audit log that is a link, such as /dev/stdout", async () => {

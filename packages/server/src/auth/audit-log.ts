@@ -1,4 +1,4 @@
-import { constants } from "node:fs";
+import { constants, type Stats } from "node:fs";
 import { lstat, open, stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "@conclave/base";
@@ -156,6 +156,7 @@ export class AuditLog {
     if (file.size + this.#batch.length <= rotation.sizeBytesMax) return;
     try {
       await retire(await renameFull(path, rotation, new Date()), path, rotation, () => new Date());
+      await createLike(file, path);
       this.#isRotationFailing = false;
     } catch (error) {
       if (!this.#isRotationFailing) {
@@ -217,6 +218,14 @@ export class AuditLog {
       };
     });
   }
+}
+
+/** Keeps the access of a log shipper. The group comes first, so that no other one gets any. */
+async function createLike({ gid, mode }: Stats, path: string): Promise<void> {
+  await using file = await open(path, OPEN_FLAGS, 0o600);
+  if ((mode & 0o077) === 0) return;
+  await file.chown(-1, gid);
+  await file.chmod(0o600 | (mode & 0o077));
 }
 
 /** ENXIO is also the error for a socket, which can never be opened. */

@@ -109,6 +109,14 @@ test("a rotated file may be deleted while it is being compressed", async () => {
   }, 10_000);
 });
 
+test("a file that is being compressed counts as one", async () => {
+  const path = await temporaryFile();
+  const earlier = ["member-2025-01-01T00-00-00.000.log.gz", "member-2025-02-01T00-00-00.000.log"];
+  for (const name of [...earlier, `${earlier[1]}.gz`]) await writeFile(join(path, "..", name), "");
+  await writeTo(new LogFile(path, { ...LIMITS, filesMax: 3 }, ticking()), ...numbered(1, 2));
+  expect(await readdir(join(path, ".."))).toEqual(expect.arrayContaining(earlier));
+});
+
 test("files from a clock that was ahead do not displace newer ones", async () => {
   const path = await temporaryFile();
   const ahead = new LogFile(path, LIMITS, () => new Date(Date.UTC(2040, 0)));

@@ -105,21 +105,22 @@ async function deleteOld(current: string, rotation: Rotation, now: () => Date): 
   const directory = dirname(current);
   const extension = extname(current);
   const stem = basename(current, extension);
-  const old = (await readdir(directory))
-    .filter((name) => {
-      const plain = name.replace(/\.gz$/, "");
-      if (!plain.startsWith(stem) || !plain.endsWith(extension)) return false;
-      return TIME.test(plain.slice(stem.length, plain.length - extension.length));
-    })
+  // A file that is being compressed has both names.
+  const names = new Set((await readdir(directory)).map((name) => name.replace(/\.gz$/, "")));
+  const old = [...names]
+    .filter((name) => name.startsWith(stem) && name.endsWith(extension))
+    .filter((name) => TIME.test(name.slice(stem.length, name.length - extension.length)))
     .sort()
     .reverse();
   // Names that are further ahead than daylight saving time explains come from a wrong clock, and count as the oldest.
   const horizon = basename(nameAt(current, rotation, new Date(now().getTime() + 2 * 3_600_000)));
   old.sort((a, b) => Number(a > horizon) - Number(b > horizon));
   for (const [nth, name] of old.entries()) {
-    const path = join(directory, name);
-    const ageMs = now().getTime() - (await stat(path)).mtimeMs;
-    if (nth >= filesMax || ageMs > ageMsMax) await rm(path);
+    for (const path of [join(directory, name), join(directory, `${name}.gz`)]) {
+      const file = await stat(path).catch(() => null);
+      const isExpired = file !== null && now().getTime() - file.mtimeMs > ageMsMax;
+      if (nth >= filesMax || isExpired) await rm(path, { force: true });
+    }
   }
 }
 
