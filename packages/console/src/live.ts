@@ -1,4 +1,4 @@
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { setMemberTime } from "./now.ts";
 import type { Sample, Update, ViewName, Views } from "./protocol.ts";
 import { signal } from "./signal.ts";
@@ -150,7 +150,7 @@ export function useLive<Name extends ViewName>(
 ): Update<Views[Name]> | null {
   const [update, setUpdate] = useState<Update<Views[Name]> | null>(null);
   const query = new URLSearchParams({ view, ...parameters }).toString();
-  useEffect(() => {
+  useLayoutEffect(() => {
     const follower = new Follower(`/ui/api/live?${query}`, setUpdate);
     return () => follower.end();
   }, [query]);

@@ -70,6 +70,20 @@ describe(`navigation in the console${missingOf([chromium])}`, SUITE, () => {
     expect(restored).not.toBeNull();
   });
 
+  // A browser has six connections to a host.
+  test.each(["keys", "events"])(
+    "the pages that the browser keeps close their streams: %s",
+    async (view) => {
+      const { url } = await startMember();
+      const page = await openPage(browser(), `${url}/ui/members`);
+      for (let loads = 0; loads < 10; loads++) {
+        const stream = page.waitForResponse(/\/api\/(live|events)/);
+        await page.goto(`${url}/ui/${view}?prefix=${loads}`);
+        expect((await stream).status()).toBe(200);
+      }
+    },
+  );
+
   test("Previous on a shared link goes to the page before it", async () => {
     const { url, client } = await startMember();
     await Promise.all(Array.from({ length: 250 }, (_, at) => client.kv.put(`k${100 + at}`, "")));

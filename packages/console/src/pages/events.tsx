@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { count, exact } from "../format.ts";
 import { connection, FAILURE_RETRY_MS, failureSetter, latest, useLive } from "../live.ts";
 import { NoAccess } from "../no-access.tsx";
@@ -112,7 +112,7 @@ export function EventsPage() {
   const [events, setEvents] = useState<readonly Change[]>([]);
   const arrived = useRef<Change[]>([]);
   const [held, setHeld] = useState(0);
-  useEffect(() => {
+  useLayoutEffect(() => {
     arrived.current = [];
     setEvents([]);
     const changes = new Changes(prefix, (change) => {
