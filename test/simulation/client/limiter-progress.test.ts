@@ -8,9 +8,10 @@ import type { Client, LimiterOptions } from "@conclave/client";
 import { Channel, clockTurn } from "@conclave/rpc";
 import { type Simulation, simulate } from "@conclave/testing";
 import { Cluster } from "@conclave/testing/cluster";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { connectOver } from "../../../packages/client/src/connect.ts";
 import { scaled } from "../../support/scale.ts";
+import { releasedClient } from "./released-sdks.ts";
 
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
 
@@ -148,6 +149,66 @@ test("a process that dies while it is first in the write queue delays the others
     expect(sim.nowMs - pausedAtMs).toBeLessThan(500);
     await stop();
     expect(await keysOf(observer)).toHaveLength(1);
+  }));
+
+/** Each client takes three permits of "busy", one after the other. Returns the order of clients. */
+async function takeInTurns(clients: readonly Client[]): Promise<number[]> {
+  const order: number[] = [];
+  const taking = clients.map(async (client, at) => {
+    for (const _ of range(3)) {
+      await client.limiter("api", BUSY).take("busy");
+      order.push(at);
+    }
+  });
+  await Promise.all(taking);
+  return order;
+}
+
+test("a call on a busy key needs less than twice the requests with five times the processes", async () => {
+  const requestsPerCall = (processes: number) =>
+    simulate({ members: 1, seed: 1, networkDelay: 1 }, async (sim) => {
+      const clients = range(processes).map(() => sim.client());
+      const spies = clients.map(({ context }) => vi.spyOn(context.transport, "call"));
+      const { length } = await takeInTurns(clients);
+      return spies.flatMap(({ mock }) => mock.calls).length / length;
+    });
+  expect(await requestsPerCall(50)).toBeLessThan(2 * (await requestsPerCall(10)));
+});
+
+test("processes of this SDK and of the last release get equal turns on a busy key", () =>
+  simulate({ members: 1, seed: 1, networkDelay: 1 }, async (sim) => {
+    const released = releasedClient();
+    const clients = range(16).map((at) => (at % 2 ? sim.client() : sim.clientOfType(released)));
+    const order = await takeInTurns(clients);
+    // The first calls can succeed without a ticket, so only the last round has a fixed order.
+    expect(new Set(order.slice(-12)).size).toBe(12);
+  }));
+
+/** Stores the tickets of processes that have died, each with a turn of 100 ms. */
+async function storeTickets(client: Client, count: number): Promise<void> {
+  for (const at of range(count)) {
+    await client.kv.put(`conclave.limits/api/writers/9/1000/busy/${at}`, "100");
+  }
+}
+
+test("dead processes in the write queue delay a call by one turn each", () =>
+  simulate({ members: 1, seed: 1, networkDelay: 1 }, async (sim) => {
+    const client = sim.client();
+    await storeTickets(client, 40);
+    const startMs = sim.nowMs;
+    await client.limiter("api", { ...BUSY, timeout: "10s" }).take("busy");
+    expect((sim.nowMs - startMs) / 40).toBeGreaterThan(100);
+    expect((sim.nowMs - startMs) / 40).toBeLessThan(110);
+  }));
+
+test("a call at the end of a long write queue times out on time", () =>
+  simulate({ members: 1, seed: 1, networkDelay: 1 }, async (sim) => {
+    const client = sim.client();
+    await storeTickets(client, 60);
+    const startMs = sim.nowMs;
+    const taking = client.limiter("api", { ...BUSY, timeout: 250 }).take("busy");
+    await expect(taking).rejects.toMatchObject({ code: "TIMEOUT" });
+    expect(sim.nowMs - startMs).toBeLessThan(260);
   }));
 
 test("a key that a writer outside the queue keeps busy does not fail calls for other keys", () =>

@@ -189,12 +189,13 @@ export class KeyPermits {
     return this.#shared.context.runtime.clock.nowMs();
   }
 
-  /** Returns a function that throws once `timeout` has passed. */
-  #deadline(): () => void {
+  /** Returns a function that gives the milliseconds left of `timeout`, and throws at its end. */
+  #deadline(): () => number {
     const { timeoutMs, activeClock } = this.#shared.limits;
     const untilMs = activeClock.nowMs() + timeoutMs;
     return () => {
-      if (activeClock.nowMs() < untilMs) return;
+      const leftMs = untilMs - activeClock.nowMs();
+      if (leftMs > 0) return leftMs;
       const message = `taking permits of ${JSON.stringify(this.#key)} took longer than ${timeoutMs} ms`;
       throw new ContentionTimeout("TIMEOUT", "not-applied", message);
     };
@@ -367,7 +368,7 @@ export class KeyPermits {
    * permits is resent if its response is lost, and recognizes its own first attempt by the nonce.
    * @returns whether the entries were written
    */
-  async #write(taken: readonly CountedPermits[], checkDeadline: () => void): Promise<boolean> {
+  async #write(taken: readonly CountedPermits[], checkDeadline: () => number): Promise<boolean> {
     const { context, times, leases, perMs, limits } = this.#shared;
     if (this.#own !== null) this.#own.left = 0; // Before any await: `taken` gives up the unused permits.
     const lifeMs = (perMs + Math.max(0, ...taken.map(({ useMs }) => useMs))) * DRIFT;
@@ -414,7 +415,7 @@ export class KeyPermits {
     return true;
   }
 
-  async #onConflict(leaseId: bigint, checkDeadline: () => void): Promise<void> {
+  async #onConflict(leaseId: bigint, checkDeadline: () => number): Promise<void> {
     this.#conflicts += 1;
     if (this.#conflicts < CONFLICTS_MAX) return;
     const { times, limits } = this.#shared;

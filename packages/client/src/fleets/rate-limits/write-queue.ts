@@ -9,7 +9,13 @@ import type { RequestLimits } from "./limit-leases.ts";
 /** The first in the queue has this many of its own round trips to write, and at least `TURN_MS_MIN`. Then it is presumed dead. */
 const TURN_ROUND_TRIPS = 4;
 const TURN_MS_MIN = 100;
+/** The interval at which waiters near the front poll, and about the shortest that a turn takes. */
 const POLL_MS = 2;
+/**
+ * A waiter pauses for `POLL_MS` for each ticket ahead of it beyond this many, so its requests grow
+ * with the logarithm of the queue's length, and it is awake when its turn comes. Count.
+ */
+const NEAR_TICKETS = 3;
 
 /**
  * Orders the processes that compete to write one key. Compare-and-swap alone always favours the process nearest to the server.
@@ -51,13 +57,14 @@ export class WriteQueue {
   /**
    * Stores a ticket and waits until it is the oldest.
    * @param key is read together with the queue
+   * @param checkDeadline returns the milliseconds that are left
    * @returns the state of `key` when the turn came, and the revision of that read
    * @throws ConclaveError; what `checkDeadline` throws
    */
   async waitForTurn(
     key: string,
     { leaseId, roundTripMs, limits }: TurnOptions,
-    checkDeadline: () => void,
+    checkDeadline: () => number,
   ): Promise<{ readonly pair: KeyValue | null; readonly revision: number }> {
     const { clock, prng } = this.#context.runtime;
     this.#ticket ??= { key: this.#prefix + drawNonce(prng), revision: 0 };
@@ -67,10 +74,11 @@ export class WriteQueue {
     const oldest = op.getAll({ prefix: this.#prefix }, { sort: { by: "create" }, limit: 1 });
     let writes: Op<unknown>[] = [enter];
     let ahead = { revision: 0, untilMs: 0 };
+    let ticketsPerRevision = 0;
     for (; ; checkDeadline()) {
       const txn = this.#context.txn().then(...writes, oldest, op.get(ticket.key), op.get(key));
       const { results, revision } = await txn.commitAs("idempotent", limits);
-      const [{ items }, own, pair] = results.slice(-3) as QueueState;
+      const [{ items, count }, own, pair] = results.slice(-3) as QueueState;
       const [first] = items;
       writes = own === null ? [enter] : [];
       if (first === undefined || own === null) continue;
@@ -80,8 +88,14 @@ export class WriteQueue {
         const allowedMs = Math.min(Number(first.text) || 0, limits.timeoutMs / 2);
         ahead = { revision: first.createRevision, untilMs: clock.nowMs() + allowedMs };
       }
-      if (clock.nowMs() >= ahead.untilMs) writes = [op.delete(first.keyText)];
-      else await pause(clock, POLL_MS);
+      // `count` gives the position only while this ticket is the newest. Later it is estimated.
+      const revisionsAhead = own.createRevision - first.createRevision;
+      ticketsPerRevision ||= (count - 1) / revisionsAhead;
+      const distance = Math.round(ticketsPerRevision * revisionsAhead) - NEAR_TICKETS;
+      const turnLeftMs = ahead.untilMs - clock.nowMs();
+      const pauseMs = Math.min(POLL_MS * Math.max(1, distance), turnLeftMs, checkDeadline());
+      if (turnLeftMs <= 0) writes = [op.delete(first.keyText)];
+      else await pause(clock, pauseMs);
     }
   }
 }
@@ -94,7 +108,7 @@ interface TurnOptions {
 }
 
 type QueueState = [
-  oldest: { readonly items: readonly KeyValue[] },
+  oldest: { readonly items: readonly KeyValue[]; readonly count: number },
   ticket: KeyValue | null,
   pair: KeyValue | null,
 ];
