@@ -6,7 +6,7 @@
 import { PassThrough } from "node:stream";
 import type { Client, Job, ScheduledRun, ScheduleOptions, WorkOptions } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { aborted } from "../../support/client-support.ts";
 import { releasedClient } from "./released-sdks.ts";
 
@@ -174,6 +174,27 @@ describe("a queue", () => {
       await (await start()).close();
       await start();
       expect(await queue.counts()).toMatchObject(counts);
+    }),
+  );
+
+  test.each([
+    { what: "commits", commits: true, dead: 0, warnings: [] },
+    { what: "only reads", commits: false, dead: 1, warnings: ["CONCLAVE_WORKER"] },
+  ])("without retries warns $warnings if a handler $what `done` in a shutdown", (row) =>
+    simulate(ONE_MEMBER, async (sim) => {
+      using emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+      const [leaving, queue] = [sim.client(), sim.client().queue<string>("tasks")];
+      await queue.add("a");
+      const handler: Handler = async ({ signal, kv, done }) => {
+        await aborted(signal);
+        if (row.commits) await kv.commit([done]);
+      };
+      leaving.queue<string>("tasks").work(handler, { retries: 0 });
+      await sim.advance("1s");
+      await leaving.close();
+      expect(await queue.counts()).toEqual({ waiting: 0, delayed: 0, running: 0, dead: row.dead });
+      const options = emitWarning.mock.calls.map(([, options]) => options);
+      expect(options).toEqual(row.warnings.map((code) => ({ code })));
     }),
   );
 

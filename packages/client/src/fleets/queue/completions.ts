@@ -40,7 +40,7 @@ export interface Completion extends Pick<ClaimedJob, "job" | "key" | "createRevi
   readonly mayHaveProgress: boolean;
 }
 
-type Batch = readonly Entry<Completion, void>[];
+type Batch = readonly Entry<Completion, boolean>[];
 
 /** A failed attempt may have committed `job.done` first, in which case the job is finished. */
 const needsDoneCheck = ({ mayBeDone, result }: Completion): boolean =>
@@ -56,7 +56,7 @@ export class Completions {
   readonly #signal: AbortSignal;
   readonly #guard: Comparison | undefined;
   readonly #ledger: Ledger;
-  readonly #batcher = new Batcher<Completion, void>({
+  readonly #batcher = new Batcher<Completion, boolean>({
     costOf: ({ job, result, claim, mayBeDone, mayHaveProgress }) => ({
       ops:
         1 +
@@ -78,8 +78,8 @@ export class Completions {
     this.#ledger = new Ledger(queue.context, queue.keys, worker);
   }
 
-  /** @throws ConclaveError */
-  complete(completion: Completion): Promise<void> {
+  /** Returns whether the job was recorded as done. @throws ConclaveError */
+  complete(completion: Completion): Promise<boolean> {
     return this.#batcher.add(completion).settled.promise;
   }
 
@@ -97,7 +97,7 @@ export class Completions {
         else throw error;
       }
     }
-    for (const { settled } of batch) settled.resolve();
+    for (const { settled } of batch) settled.resolve(false);
   }
 
   /** Returns the entries that need another transaction. */
@@ -106,7 +106,7 @@ export class Completions {
     if (outcome.succeeded) {
       for (const { item, settled } of batch) {
         if (item.claim !== null) item.claim.left -= 1;
-        settled.resolve();
+        settled.resolve(item.result.kind === "done");
       }
       return [];
     }

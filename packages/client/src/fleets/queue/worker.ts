@@ -42,7 +42,10 @@ interface Registered extends JobOwner {
   readonly completions: Completions;
 }
 
-type Attempted = Pick<Completion, "result" | "mayBeDone" | "mayHaveProgress">;
+type Attempted = Pick<Completion, "result" | "mayBeDone" | "mayHaveProgress"> & {
+  /** The handler returned after it was told to stop, so it failed unless it committed `done`. */
+  readonly wasStopped?: boolean;
+};
 
 const NOTHING_WRITTEN = { mayBeDone: false, mayHaveProgress: false };
 
@@ -225,8 +228,9 @@ export class WorkerLoop<T> {
     this.#running -= 1;
     this.#onSlotFree();
     // Once the registration is lost, the sweeper ends the attempt.
-    if (registration.lost.aborted) return;
-    await registration.persist(() => completions.complete(completion)).catch(() => {});
+    const record = () => registration.persist(() => completions.complete(completion));
+    const isDone = !registration.lost.aborted && (await record().catch(() => false));
+    if (attempted.wasStopped && !isDone) this.#warnOfFailure(registered.shutdown.reason);
   }
 
   /** Never rejects. */
@@ -243,6 +247,7 @@ export class WorkerLoop<T> {
     let result: AttemptResult = { kind: "done" };
     /** Whether the handler has returned, and must not start again even if the job is not done. */
     let isFinal = false;
+    let wasStopped = false;
     try {
       const value = this.#queue.codec.decode({ keyText: claimed.key, value: payload });
       const current = new Job(owner, claimed, value, signal);
@@ -272,12 +277,14 @@ export class WorkerLoop<T> {
     } catch (error) {
       // A value that cannot be decoded now will not be decoded in a retry either.
       const isAborted = job?.isAbortError(error) ?? true;
-      result = isAborted
-        ? { kind: "dead", error: this.#textOf(error) }
-        : this.#resultOfError(error, header, isFinal, owner);
+      wasStopped = isFinal && error === owner.shutdown.reason;
+      result =
+        isAborted || wasStopped
+          ? { kind: "dead", error: this.#textOf(error) }
+          : this.#resultOfError(error, header, isFinal, owner);
     }
     timeout?.cancel();
-    return { result, ...(job?.close() ?? NOTHING_WRITTEN) };
+    return { result, wasStopped, ...(job?.close() ?? NOTHING_WRITTEN) };
   }
 
   #resultOfError(
