@@ -4,9 +4,10 @@
 
 import type { Client } from "@conclave/client";
 import { describe, expect, test } from "vitest";
-import { clientsOf } from "../../support/client-support.ts";
+import { clientsOf, idle } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
+import { addEntries } from "./queue-entries.ts";
 
 const SHARED = { mode: "shared" } as const;
 const TXN = "/etcdserverpb.KV/Txn";
@@ -14,16 +15,8 @@ const TXN = "/etcdserverpb.KV/Txn";
 const PATIENT = { timeout: "1m", session: { ttl: "10m" } } as const;
 /** As 2.0.0 writes it. */
 const OLD_READER = '{"host":"web-1","pid":7,"since":"2027-01-01T00:00:00.000Z","mode":"shared"}';
-
-/** Adds entries to the queue of a name, as other clients would. */
-async function addEntries({ kv, leases }: Client, name: string, value: string, count = 1) {
-  const { leaseId } = await leases.grant("10m");
-  const keyOf = (at: number) => `${name}/${leaseId.toString(16)}-${`${at}`.padStart(16, "0")}`;
-  await Promise.all(
-    Array.from({ length: count }, (_, at) => kv.put(keyOf(at), value, { leaseId })),
-  );
-  return { remove: () => leases.revoke(leaseId) };
-}
+const READER = '{"mode":"shared","host":"web-1","pid":7,"since":"2027-01-01T00:00:00.000Z"}';
+const WRITER = '{"host":"web-1","pid":7,"since":"2027-01-01T00:00:00.000Z"}';
 
 /** Adds one reader, and copies of its entry. */
 async function addReaders(client: Client, names: readonly string[], count: number) {
@@ -82,6 +75,64 @@ describeEachServer(
         expect(isGranted).toBe(false);
         await obstacle.remove();
         await using _lock = await waiting;
+      });
+
+      test("behind a writer, it receives as many bytes among 400 as among 40, in two requests", async () => {
+        const others = await clients.connect(PATIENT);
+        const { client, faults } = await clients.connectFaulty(PATIENT);
+        await client.session.open();
+        const costAmong = async (count: number) => {
+          const own = names.map((name) => `${name}${count}`);
+          const holders = await addEntries(others, own[0]!, READER, count / 2);
+          const writer = await addEntries(others, own[0]!, WRITER);
+          await addEntries(others, own[0]!, READER, count / 2);
+          const [bytes, requests] = [faults.bytesReceived, faults.calls.get(TXN) ?? 0];
+          const waiting = client.locks.acquire(own, SHARED);
+          await eventually(async () => expect(await others.kv.count(`${own[0]}/`)).toBe(count + 2));
+          await holders.remove();
+          await writer.remove();
+          await using _lock = await waiting;
+          expect(faults.calls.get(TXN)! - requests).toBe(2);
+          return faults.bytesReceived - bytes;
+        };
+        expect(await costAmong(400)).toBeLessThan(1.5 * (await costAmong(40)));
+      });
+
+      // The newest writer has the highest value, so the 16 lowest omit it if there are more.
+      test.each([
+        { who: "another writer", value: WRITER, count: 1 },
+        { who: "14 writers", value: WRITER, count: 14 },
+        { who: "15 writers", value: WRITER, count: 15 },
+        { who: "16 writers", value: WRITER, count: 16 },
+        { who: "20 readers of 2.0.0", value: OLD_READER, count: 20 },
+      ])("it waits for the newest writer among many readers and $who", async ({ value, count }) => {
+        const others = await clients.connect(PATIENT);
+        const { client, faults } = await clients.connectFaulty(PATIENT);
+        const earlier = await addEntries(others, "b", value, count);
+        const writer = await addEntries(others, "b", '{"host":"web-2","pid":7}');
+        await addEntries(others, "b", READER, 20);
+        let isGranted = false;
+        const waiting = client.locks.acquire(names, SHARED).finally(() => {
+          isGranted = true;
+        });
+        await eventually(async () => expect(await others.kv.count("b/")).toBe(count + 22));
+        await earlier.remove();
+        await idle(client, faults);
+        expect(isGranted).toBe(false);
+        await writer.remove();
+        await using _lock = await waiting;
+      });
+
+      test("it is not refused because of a later claim for permits, however many readers hold the lock", async () => {
+        const [others, client] = [await clients.connect(), await clients.connect()];
+        // The oldest reader has the highest value.
+        await addEntries(others, "b", READER.replace("web-1", "web-2"));
+        const misplaced = await addEntries(others, "b", '{"host":"web-1","permits":1,"of":5}');
+        await addEntries(others, "b", READER, 20);
+        const waiting = client.locks.acquire(names, SHARED);
+        await eventually(async () => expect(await others.kv.count("b/")).toBe(23));
+        await misplaced.remove();
+        await expect(waiting).resolves.toBeDefined();
       });
 
       test.each(["acquire", "try"] as const)("%s is refused in a semaphore", async (method) => {

@@ -13,7 +13,7 @@ import { orAborted, pause } from "../../support/async/abort.ts";
 import { Backoff } from "../../support/runtime/retry.ts";
 import { LastChecks } from "../holds/last-check.ts";
 import { deleteIfSame, PendingReleases } from "../mutex/cleanup.ts";
-import { nobodyIn, onlyReadersIn } from "../mutex/entry.ts";
+import { nobodyIn, onlyClaimsLike } from "../mutex/entry.ts";
 import { EntryRequests, queueOf } from "../mutex/entry-requests.ts";
 import { isKeyOf, keyTextOf, longerNameError } from "../mutex/longer-names.ts";
 import type { Entry } from "../mutex/mutex.ts";
@@ -201,7 +201,7 @@ async function readUnlessOnlyReaders(
 ): Promise<{ readonly revision: number; readonly results: readonly RangeResult[] | null }> {
   const reads = names.map((name) => op.getAll(queuePrefix(name)));
   if (claim.kind !== "shared") return await context.readAll({ signal }, ...reads);
-  const txn = context.txn().if(...names.map(onlyReadersIn));
+  const txn = context.txn().if(...names.flatMap((name) => onlyClaimsLike(claim, name)));
   try {
     const { succeeded, revision, results } = await txn.else(...reads).commitAs("read", { signal });
     return { revision, results: succeeded ? null : results };

@@ -19,7 +19,7 @@ import type { KeyValue } from "../../etcd/kv/key-value.ts";
 import { bytesToSend, type KeyRange } from "../../etcd/kv/keys.ts";
 import { op, type RangeResult, rangeResult } from "../../etcd/kv/op.ts";
 import type { CallLimits } from "../../etcd/transport/transport.ts";
-import { onlyReadersIn, type StoredEntry } from "./entry.ts";
+import { onlyClaimsLike, type StoredEntry } from "./entry.ts";
 import {
   decidingCount,
   entriesIn,
@@ -28,12 +28,21 @@ import {
   type QueueView,
   queuePrefix,
   type View,
+  valueStartOf,
 } from "./order.ts";
 import { incompleteResponse, TxnBatcher } from "./txn-batcher.ts";
-import { queueAmongReaders } from "./views-without-read.ts";
+import { queueAmongReaders, queueOfEqualClaims } from "./views-without-read.ts";
 
 /** An entry with a larger value is not batched, so that a batch stays small. */
 const BATCHED_VALUE_BYTES_MAX = 4_096;
+/** The semaphores that a client remembers as full. Count. Beyond it, all are forgotten. */
+export const FULL_NAMES_MAX = 100;
+/** The values of writers sort before those of readers, so this read finds them in any position. */
+const LOWEST_VALUES = { limit: 16, sortTarget: SortTarget.VALUE, sortOrder: SortOrder.ASCEND };
+
+/** Whether a semaphore can have so many holders that counting them is cheaper than reading them. */
+const isLarge = (claim: Claim): boolean =>
+  claim.kind === "permits" && claim.of >= 32 * claim.permits;
 
 /** The result of a request that creates an entry. */
 export interface Created {
@@ -57,6 +66,11 @@ export class EntryRequests {
    * store accepts only deletions.
    */
   readonly #deletions: TxnBatcher;
+  /**
+   * The large semaphores that this client has found full, and not half empty since. They are not
+   * counted, because a waiter needs the entries, and the server would compare those of all waiters.
+   */
+  readonly #fullNames = new Set<string>();
 
   constructor(context: ClientContext) {
     this.#context = context;
@@ -81,7 +95,7 @@ export class EntryRequests {
     const value = bytesToSend(entry.value);
     const compare = keys.map((key) => createdAt(key, 0));
     for (const condition of conditions) compare.push(...condition.requests(namespace));
-    const success = this.#queueReads(entry);
+    const success = this.#queueReads(entry, conditions.length === 0);
     // The entry's own key shows whether an earlier request created it. The queues show a `try`
     // whether the lock is taken.
     const failure: RequestOpInit[] = [{ requestRange: { key: keys[0] } }];
@@ -95,7 +109,7 @@ export class EntryRequests {
       isSmall && extendedTimeoutMs === undefined
         ? this.#creations.send(request, queuePrefix(names[0]!), signal)
         : this.#creations.sendAlone(request, signal, extendedTimeoutMs);
-    if (claim.kind !== "shared") return response;
+    if (success[0]!.requestTxn === undefined) return response;
     // A member limits the values that a request compares, but not those that it reads.
     return response.catch((error: unknown) => {
       if (!mayBeTooManyKeys(error)) throw error;
@@ -109,15 +123,23 @@ export class EntryRequests {
     this.#deletions.flush();
   }
 
-  #queueReads({ names, claim }: StoredEntry): RequestOpInit[] {
+  /** A comparison of values always has the plain reads as its `failure`. */
+  #queueReads({ names, claim }: StoredEntry, mayCount: boolean): RequestOpInit[] {
     const { namespace } = this.#context;
     const reads: RequestOpInit[] = [];
     for (const name of names) {
       const range = namespace.rangeOf(queuePrefix(name));
+      const failure = readsOf(range, claim);
       if (claim.kind === "shared") {
-        const compare = onlyReadersIn(name).requests(namespace);
-        reads.push({ requestTxn: { compare, failure: [{ requestRange: range }] } });
-      } else reads.push(...readsOf(range, claim));
+        const [above, below] = onlyClaimsLike(claim, name).map((it) => [...it.requests(namespace)]);
+        const lowest = { ...range, ...LOWEST_VALUES };
+        const success = [{ requestTxn: { compare: above, failure: [{ requestRange: lowest }] } }];
+        reads.push({ requestTxn: { compare: below, success, failure } });
+      } else if (mayCount && isLarge(claim) && !this.#fullNames.has(name)) {
+        const compare = onlyClaimsLike(claim, name).flatMap((it) => it.requests(namespace));
+        const success = [{ requestRange: { ...range, countOnly: true } }];
+        reads.push({ requestTxn: { compare, success, failure } });
+      } else reads.push(...failure);
     }
     return reads;
   }
@@ -125,24 +147,34 @@ export class EntryRequests {
   /** Interprets the response to {@link create}. @throws ConclaveError PROTOCOL */
   resultOf({ names, claim }: StoredEntry, response: TxnResponse): Created {
     const revision = response.header?.revision ?? 0;
-    const rangeAt = (at: number): RangeResult => {
-      const read = response.responses[at];
-      const range = (read?.responseTxn?.responses[0] ?? read)?.responseRange;
-      if (range == null) throw incompleteResponse();
-      return rangeResult(this.#context.namespace, range, revision);
+    const rangeAt = (at: number, { responses }: TxnResponse = response): RangeResult => {
+      const read = responses[at];
+      if (read?.responseTxn != null) return rangeAt(0, read.responseTxn);
+      if (read?.responseRange == null) throw incompleteResponse();
+      return rangeResult(this.#context.namespace, read.responseRange, revision);
     };
     if (!response.succeeded) {
       const others = response.responses.slice(1).flatMap((_, at) => rangeAt(at + 1).items);
       return { createRevision: rangeAt(0).items[0]?.createRevision ?? 0, view: null, others };
     }
-    const queues = names.map((_, at) => {
-      // A claim for permits has one name, and reads its queue twice.
-      if (claim.kind === "permits") return bothEnds(rangeAt(0), rangeAt(1));
-      const hasOnlyReaders = response.responses[at]?.responseTxn?.succeeded;
-      return hasOnlyReaders ? queueAmongReaders() : createdIn(rangeAt(at), claim);
+    const queues = names.map((name, at) => {
+      const nested = response.responses[at]?.responseTxn ?? undefined;
+      if (nested?.responses[0]?.responseTxn?.succeeded) return queueAmongReaders();
+      const range = rangeAt(at);
+      if (claim.kind !== "permits") return createdIn(range, claim);
+      // A claim for permits has one name, and counts its queue or reads it twice.
+      if (isLarge(claim)) this.#noteUse(name, ((range.count + 1) * claim.permits) / claim.of);
+      if (nested?.succeeded) return queueOfEqualClaims(claim, range.count);
+      return bothEnds(range, rangeAt(1, nested));
     });
     const view = queues.every((queue) => queue !== null) ? { revision, queues } : null;
     return { createRevision: revision, view, others: [] };
+  }
+
+  /** @param use the requested fraction of a semaphore's permits */
+  #noteUse(name: string, use: number): void {
+    if (use <= 1 / 2) this.#fullNames.delete(name);
+    if (use > 1 && this.#fullNames.add(name).size > FULL_NAMES_MAX) this.#fullNames.clear();
   }
 
   /**
@@ -198,9 +230,10 @@ export class EntryRequests {
 
 /**
  * The reads that show whether a claim has to wait. For permits, the oldest entries show whether it
- * agrees with the others. Requires: the claim is not shared.
+ * agrees with the others.
  */
 function readsOf({ key, rangeEnd }: KeyRange, claim: Claim): readonly RequestOpInit[] {
+  if (claim.kind === "shared") return [{ requestRange: { key, rangeEnd } }];
   const keysOnly = claim.kind === "exclusive";
   const read = (limit: number, sortOrder: SortOrder): RequestOpInit => ({
     requestRange: { key, rangeEnd, limit, sortTarget: SortTarget.CREATE, sortOrder, keysOnly },
@@ -218,7 +251,19 @@ function createdIn(range: RangeResult, claim: Claim): QueueView | null {
   // An exclusive claim reads only keys, and etcd 3.7 omits the lease together with the value. A key
   // of another form may thus be an entry or not.
   if (claim.kind === "exclusive" && !range.items.every(hasEntryKey)) return null;
-  return queueOf(range);
+  return claim.kind === "shared" && range.more ? withoutReaders(range, claim) : queueOf(range);
+}
+
+/**
+ * The queue of a shared claim, from its lowest values; null if an obstacle may be missing. The
+ * server has checked that no value sorts after those of readers. So if the last one is a reader's,
+ * all that were omitted are too.
+ */
+function withoutReaders(lowest: RangeResult, claim: Claim): QueueView | null {
+  if (!lowest.items.at(-1)!.text.startsWith(valueStartOf(claim))) return null;
+  const queue = { ...queueOf(lowest), isWhole: true };
+  // An omitted reader may be older than a claim for permits, which is then the one to be refused.
+  return queue.ahead.some((entry) => entry.claim.kind === "permits") ? null : queue;
 }
 
 /**

@@ -9,10 +9,10 @@
 import { memoizeLast } from "@conclave/base";
 import type { Claim } from "@conclave/wire";
 import { allOf, type Comparison, compare } from "../../etcd/kv/compare.ts";
-import type { Bytes } from "../../etcd/kv/keys.ts";
+import { type Bytes, bytesToSend } from "../../etcd/kv/keys.ts";
 import type { Op } from "../../etcd/kv/op.ts";
 import type { Session } from "../../etcd/session/session.ts";
-import { queuePrefix, SHARED_VALUE_START } from "./order.ts";
+import { queuePrefix, valueStartOf } from "./order.ts";
 
 /** A key on a lease of its own that is created and deleted with an entry. */
 export interface DelayKey {
@@ -99,16 +99,14 @@ export function nobodyIn(name: string): Comparison {
   return compare({ prefix: queuePrefix(name) }).leaseId.eq(0n);
 }
 
-const SHARED_VALUES_ABOVE = new TextEncoder().encode(SHARED_VALUE_START);
-const SHARED_VALUES_BELOW = Uint8Array.of(...SHARED_VALUES_ABOVE, 0xff);
-
 /**
- * True if the name has keys below it, and all are shared claims. A reader then need not read the
- * queue, which would send it the entries of all the others.
+ * Both are true if the name has keys below it, and all store this claim. A request then need not
+ * read the queue, which would send it the entries of all the others. Requires: it is not exclusive.
  */
-export function onlyReadersIn(name: string): Comparison {
+export function onlyClaimsLike(claim: Claim, name: string): [Comparison, Comparison] {
   const { value } = compare({ prefix: queuePrefix(name) });
-  return allOf(value.gt(SHARED_VALUES_ABOVE), value.lt(SHARED_VALUES_BELOW));
+  const start = valueStartOf(claim);
+  return [value.gt(start), value.lt(Uint8Array.of(...bytesToSend(start), 0xff))];
 }
 
 /**

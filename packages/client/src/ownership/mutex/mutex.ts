@@ -242,8 +242,9 @@ export class Entry implements StoredEntry, Creation {
         signal.throwIfAborted();
         const waiting = this.#waitForObstacle(view, newest, signal, shortcut);
         // Without an obstacle, the view was refused because it shows only a part of a queue.
-        const limit = waiting === null ? WHOLE_QUEUE : decidingCount(this.claim);
-        view = (await waiting) ?? (await read(limit));
+        // That of the creation may show only the length, so a limited read comes first.
+        const needsAll: boolean = waiting === null && view !== first;
+        view = (await waiting) ?? (await read(needsAll ? WHOLE_QUEUE : decidingCount(this.claim)));
       }
     } catch (error) {
       return await this.#endWait(error, signal, lastAttempt?.(view) ?? null);

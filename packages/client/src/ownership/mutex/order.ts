@@ -5,6 +5,8 @@ import { ConclaveError } from "../../support/errors/errors.ts";
 
 export const queuePrefix = (name: string): string => `${name}/`;
 
+export type Permits = Extract<Claim, { kind: "permits" }>;
+
 /** An entry as a read of its queue shows it. */
 export interface SeenEntry {
   /** Without the namespace. The key of another client need not be text. */
@@ -37,10 +39,11 @@ export function claimFields(claim: Claim): Readonly<Record<string, unknown>> {
 }
 
 /**
- * How this SDK begins the value of a shared claim, so that the server can check for other claims by
- * comparing values. A shared claim that begins otherwise only costs a read of the queue.
+ * How this SDK begins the value of a claim that is not exclusive, so that the server can check for
+ * other claims by comparing values. A value that begins otherwise only costs a read of the queue.
  */
-export const SHARED_VALUE_START = '{"mode":"shared",';
+export const valueStartOf = (claim: Claim): string =>
+  `${JSON.stringify(claimFields(claim)).slice(0, -1)},`;
 
 /**
  * The earlier entries, oldest first, of which at least one must go before `claim` is granted; empty

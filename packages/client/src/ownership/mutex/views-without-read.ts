@@ -8,7 +8,7 @@
  */
 import { assert, type ByteString, byteStringOf } from "@conclave/base";
 import type { KeyValue } from "../../etcd/kv/key-value.ts";
-import type { QueueView, View } from "./order.ts";
+import type { Permits, QueueView, View } from "./order.ts";
 
 /**
  * The view after some keys of the queue have been deleted; null if the entry's own key is one.
@@ -68,6 +68,17 @@ export function viewAfterCreationInEmptyQueues(names: readonly string[], revisio
  */
 export function queueAmongReaders(): QueueView {
   return { ahead: [], isWhole: true };
+}
+
+/**
+ * The queue in the view from the creation of a claim for permits, behind `keyCount` equal claims.
+ *
+ * Proof: the server checked in the same transaction that every value in the queue begins like that
+ * of this claim, and counted the keys. So the claims agree. If all their permits fit, none blocks
+ * it, and the view omits them. Otherwise the view is not whole, and grants nothing.
+ */
+export function queueOfEqualClaims({ permits, of }: Permits, keyCount: number): QueueView {
+  return { ahead: [], isWhole: (keyCount + 1) * permits <= of, keyCount };
 }
 
 /**

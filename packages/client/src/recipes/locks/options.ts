@@ -336,7 +336,6 @@ export function entryValue(
   }
   const requester = { host, pid, label: label == null ? undefined : String(label), owner };
   const several = names.length > 1 && { names };
-  const fields = { ...requester, since, ...several, ...claimFields(claim) };
-  // See SHARED_VALUE_START.
-  return JSON.stringify(claim.kind === "shared" ? { ...claimFields(claim), ...fields } : fields);
+  // The claim comes first: see `valueStartOf`.
+  return JSON.stringify({ ...claimFields(claim), ...requester, since, ...several });
 }
