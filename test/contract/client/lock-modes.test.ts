@@ -9,6 +9,7 @@ import { describe, expect, test } from "vitest";
 import { aborted, clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
+import { addEntries } from "./queue-entries.ts";
 
 describeEachServer(
   "SDK lock modes",
@@ -367,6 +368,44 @@ describeEachServer(
     });
 
     describe("contended", () => {
+      /** A lock that was granted after `count` other entries had joined the queue behind it. */
+      async function grantedBefore(name: string, count: number, value: string, options = {}) {
+        const others = await clients.connect();
+        const { client, faults } = await clients.connectFaulty({ session: { ttl: "10m" } });
+        const first = await others.locks.acquire(name);
+        const { lock: waiting } = await queued(client, name, options);
+        await addEntries(others, name, value, count);
+        for (let write = 0; write < 20; write++) await others.kv.put("unrelated", "");
+        await first.release();
+        return { lock: await waiting, others, faults };
+      }
+
+      test("receives about as many bytes before 300 waiters as before three", async () => {
+        const bytesBefore = async (count: number) => {
+          const { lock, faults } = await grantedBefore(`l${count}`, count, "{}");
+          const bytes = faults.bytesReceived;
+          await lock.contended;
+          return faults.bytesReceived - bytes;
+        };
+        expect(await bytesBefore(300)).toBeLessThan(1_000 + (await bytesBefore(3)));
+      });
+
+      test.each([0, 3])(
+        "after a long wait before %i readers, reports only a writer",
+        async (count) => {
+          const shared = { mode: "shared" };
+          const { lock, others } = await grantedBefore(
+            "l",
+            count,
+            '{"mode":"shared","pid":7}',
+            shared,
+          );
+          expect(await isPending(lock.contended)).toBe(true);
+          await addEntries(others, "l", "{}");
+          await lock.contended;
+        },
+      );
+
       test("reports a waiter for permits, but not a request that takes the remaining ones", async () => {
         const [a, b] = await two();
         const lock = await a.locks.acquire("pool", { permits: 1, of: 2 });

@@ -104,6 +104,7 @@ export class Hold extends Ownership implements AsyncDisposable {
   readonly #entry: Entry;
   /** The revision of its fence. */
   readonly #createRevision: number;
+  readonly #grantRevision: number;
   /** Functions that stop its timers and watches. */
   readonly #stops: (() => void)[] = [];
   /** Publishes its end on the diagnostics channel; null without subscribers. */
@@ -133,6 +134,7 @@ export class Hold extends Ownership implements AsyncDisposable {
     this.keys = entry.keys;
     this.#entry = entry;
     this.#createRevision = entry.createRevision;
+    this.#grantRevision = grant.revision;
     this.settings = settings;
     const holder: Holder = {
       work: this,
@@ -261,7 +263,7 @@ export class Hold extends Ownership implements AsyncDisposable {
    * ```
    */
   get contended(): Promise<void> {
-    this.#contended ??= untilContended(this.#entry, this.ended);
+    this.#contended ??= untilContended(this.#entry, this.#grantRevision, this.ended);
     return this.#contended;
   }
 
