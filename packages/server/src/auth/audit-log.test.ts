@@ -72,8 +72,8 @@ test("the audit log continues in a new file after its file was moved", async () 
 const ROTATION = { logRotation: true, logRotationConfig: '{"maxsize":1,"maxbackups":1}' } as const;
 const FULL = `${JSON.stringify({ user: "before", padding: "x".repeat(1024 * 1024) })}\n`;
 
-async function putOnce(auditLog: string): Promise<void> {
-  const { server, call } = await runningMember({ ...ROTATION, auditLog });
+async function putOnce(auditLog: string, rotation: object = {}): Promise<void> {
+  const { server, call } = await runningMember({ ...ROTATION, ...rotation, auditLog });
   await call(KV.Put, { key: bytes("key") });
   await server.close();
 }
@@ -101,6 +101,31 @@ test.each([0o600, 0o640])("log rotation keeps the audit log's group and mode %i"
   await putOnce(path);
   expect(await usersIn(path)).toEqual([null]);
   expect(await stat(path)).toMatchObject({ mode: before.mode, gid: before.gid });
+});
+
+test("a compressed audit log keeps its group and mode", async () => {
+  const directory = await directoryForTest();
+  const path = join(directory, "audit.log");
+  await writeFile(path, FULL);
+  await chmod(path, 0o640);
+  if (process.getuid?.() === 0) await chown(path, -1, 4);
+  const { mode, gid } = await stat(path);
+  await putOnce(path, { logRotationConfig: '{"maxsize":1,"compress":true}' });
+  const names = async () => (await readdir(directory)).sort();
+  await expect.poll(names).toEqual([expect.stringMatching(/\.gz$/), "audit.log"]);
+  expect(await stat(join(directory, (await names())[0]!))).toMatchObject({ mode, gid });
+});
+
+test("the new audit log keeps the mode even if an old one cannot be deleted", async () => {
+  const directory = await directoryForTest();
+  const path = join(directory, "audit.log");
+  await writeFile(path, FULL);
+  await chmod(path, 0o640);
+  await mkdir(join(directory, "audit-2020-01-01T00-00-00.000.log"));
+  const { mode } = await stat(path);
+  await putOnce(path);
+  expect(await usersIn(path)).toEqual([null]);
+  expect(await stat(path)).toMatchObject({ mode });
 });
 
 test("log rotation leaves an audit log that is a link, such as /dev/stdout", async () => {

@@ -1,11 +1,11 @@
-import { constants, type Stats } from "node:fs";
+import { constants } from "node:fs";
 import { lstat, open, stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "@conclave/base";
 import type { LogRotation } from "../config/options.ts";
 import { ConfigError } from "../config/values.ts";
 import { trackLogCall } from "../observe/log-calls.ts";
-import { renameFull, retire } from "../observe/log-outputs.ts";
+import { createLike, renameFull, retire } from "../observe/log-outputs.ts";
 import type { Logger } from "../observe/logger.ts";
 import { errorCode } from "../storage/disk/errors.ts";
 
@@ -155,8 +155,11 @@ export class AuditLog {
     if (!file?.isFile() || file.size === 0) return;
     if (file.size + this.#batch.length <= rotation.sizeBytesMax) return;
     try {
-      await retire(await renameFull(path, rotation, new Date()), path, rotation, () => new Date());
-      await createLike(file, path);
+      const renamed = await renameFull(path, rotation, new Date());
+      await createLike(file, path).catch((error: Error) => {
+        this.#logger.warn("the new audit log cannot get the previous one's group", { path, error });
+      });
+      await retire(renamed, path, rotation, () => new Date());
       this.#isRotationFailing = false;
     } catch (error) {
       if (!this.#isRotationFailing) {
@@ -218,14 +221,6 @@ export class AuditLog {
       };
     });
   }
-}
-
-/** Keeps the access of a log shipper. The group comes first, so that no other one gets any. */
-async function createLike({ gid, mode }: Stats, path: string): Promise<void> {
-  await using file = await open(path, OPEN_FLAGS, 0o600);
-  if ((mode & 0o077) === 0) return;
-  await file.chown(-1, gid);
-  await file.chmod(0o600 | (mode & 0o077));
 }
 
 /** ENXIO is also the error for a socket, which can never be opened. */

@@ -1,5 +1,13 @@
-import { close, createReadStream, createWriteStream, fstatSync, open, openSync } from "node:fs";
-import { readdir, rename, rm, stat, unlink } from "node:fs/promises";
+import {
+  close,
+  createReadStream,
+  createWriteStream,
+  fstatSync,
+  open,
+  openSync,
+  type Stats,
+} from "node:fs";
+import { open as openFile, readdir, rename, rm, stat, unlink } from "node:fs/promises";
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
@@ -82,6 +90,18 @@ export async function renameFull(path: string, rotation: Rotation, now: Date): P
   return renamed;
 }
 
+/**
+ * Creates a file with the group and mode of another, so that a log shipper keeps its access. The
+ * group comes first, so that no other one gets any.
+ * @throws EPERM if the member's user is not in that group; only the owner can then read the file
+ */
+export async function createLike({ gid, mode }: Stats, path: string): Promise<void> {
+  await using file = await openFile(path, "a", 0o600);
+  if ((mode & 0o077) === 0) return;
+  await file.chown(-1, gid);
+  await file.chmod(0o600 | (mode & 0o077));
+}
+
 /** Starts to compress a file that is no longer written, and deletes the oldest ones of `path`. */
 export async function retire(
   renamed: string,
@@ -124,11 +144,12 @@ async function deleteOld(current: string, rotation: Rotation, now: () => Date): 
   }
 }
 
-/** Keeps the mode, which is stricter for an audit log. A file that cannot be compressed stays as it is. */
+/** Keeps the group and the mode. A file that cannot be compressed stays as it is. */
 async function compress(path: string): Promise<void> {
   const source = await stat(path).catch(() => null);
   if (source === null) return;
-  const target = createWriteStream(`${path}.gz`, { mode: source.mode & 0o777 });
+  await createLike(source, `${path}.gz`).catch(() => {}); // Saving the space matters more.
+  const target = createWriteStream(`${path}.gz`, { mode: 0o600 });
   const redundant = await pipeline(createReadStream(path), createGzip(), target).then(
     () => path,
     () => `${path}.gz`,
