@@ -29,7 +29,7 @@ export function maybeCacheCompiledCode({ XDG_CACHE_HOME, HOME }: NodeJS.ProcessE
 function maybeEmpty(directory: string): void {
   const { readdirSync, rmSync } = process.getBuiltinModule("node:fs");
   const folders = readdirSync(directory)
-    .filter((name) => /^v\d+\.\d+\.\d+-/.test(name))
+    .filter((name) => /^v\d+\.\d+\.\d+-\w+-[0-9a-f]{8}-\d+$/.test(name))
     .map((name) => `${directory}/${name}`);
   if (folders.flatMap((folder) => readdirSync(folder)).length <= FILES_MAX) return;
   for (const folder of folders) rmSync(folder, { recursive: true });
