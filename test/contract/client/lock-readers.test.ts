@@ -29,12 +29,14 @@ describeEachServer(
   "a reader among other readers",
   (server) => {
     const clients = clientsOf(server);
+    /** On etcd, the SDK reads the queue. */
+    const comparing = test.runIf(server.kind === "conclave");
 
     describe.each([
       { what: "one name", names: ["b"] },
       { what: "several names", names: ["a", "b", "c"] },
     ])("of $what", ({ names }) => {
-      test.each(["acquire", "try"] as const)(
+      comparing.each(["acquire", "try"] as const)(
         "%s receives about as many bytes among 300 as among three, without a further request",
         async (method) => {
           const others = await clients.connect(PATIENT);
@@ -77,26 +79,31 @@ describeEachServer(
         await using _lock = await waiting;
       });
 
-      test("behind a writer, it receives as many bytes among 400 as among 40, in two requests", async () => {
-        const others = await clients.connect(PATIENT);
-        const { client, faults } = await clients.connectFaulty(PATIENT);
-        await client.session.open();
-        const costAmong = async (count: number) => {
-          const own = names.map((name) => `${name}${count}`);
-          const holders = await addEntries(others, own[0]!, READER, count / 2);
-          const writer = await addEntries(others, own[0]!, WRITER);
-          await addEntries(others, own[0]!, READER, count / 2);
-          const [bytes, requests] = [faults.bytesReceived, faults.calls.get(TXN) ?? 0];
-          const waiting = client.locks.acquire(own, SHARED);
-          await eventually(async () => expect(await others.kv.count(`${own[0]}/`)).toBe(count + 2));
-          await holders.remove();
-          await writer.remove();
-          await using _lock = await waiting;
-          expect(faults.calls.get(TXN)! - requests).toBe(2);
-          return faults.bytesReceived - bytes;
-        };
-        expect(await costAmong(400)).toBeLessThan(1.5 * (await costAmong(40)));
-      });
+      comparing(
+        "behind a writer, it receives as many bytes among 400 as among 40, in two requests",
+        async () => {
+          const others = await clients.connect(PATIENT);
+          const { client, faults } = await clients.connectFaulty(PATIENT);
+          await client.session.open();
+          const costAmong = async (count: number) => {
+            const own = names.map((name) => `${name}${count}`);
+            const holders = await addEntries(others, own[0]!, READER, count / 2);
+            const writer = await addEntries(others, own[0]!, WRITER);
+            await addEntries(others, own[0]!, READER, count / 2);
+            const [bytes, requests] = [faults.bytesReceived, faults.calls.get(TXN) ?? 0];
+            const waiting = client.locks.acquire(own, SHARED);
+            await eventually(async () =>
+              expect(await others.kv.count(`${own[0]}/`)).toBe(count + 2),
+            );
+            await holders.remove();
+            await writer.remove();
+            await using _lock = await waiting;
+            expect(faults.calls.get(TXN)! - requests).toBe(2);
+            return faults.bytesReceived - bytes;
+          };
+          expect(await costAmong(400)).toBeLessThan(1.5 * (await costAmong(40)));
+        },
+      );
 
       // The newest writer has the highest value, so the 16 lowest omit it if there are more.
       test.each([

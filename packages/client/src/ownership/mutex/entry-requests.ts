@@ -125,12 +125,14 @@ export class EntryRequests {
 
   /** A comparison of values always has the plain reads as its `failure`. */
   #queueReads({ names, claim }: StoredEntry, mayCount: boolean): RequestOpInit[] {
-    const { namespace } = this.#context;
+    const { namespace, transport } = this.#context;
     const reads: RequestOpInit[] = [];
     for (const name of names) {
       const range = namespace.rangeOf(queuePrefix(name));
       const failure = readsOf(range, claim);
-      if (claim.kind === "shared") {
+      // On etcd, a comparison costs every member as much as the read costs one.
+      if (!transport.server.isConclave) reads.push(...failure);
+      else if (claim.kind === "shared") {
         const [above, below] = onlyClaimsLike(claim, name).map((it) => [...it.requests(namespace)]);
         const lowest = { ...range, ...LOWEST_VALUES };
         const success = [{ requestTxn: { compare: above, failure: [{ requestRange: lowest }] } }];
