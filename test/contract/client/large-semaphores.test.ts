@@ -2,6 +2,7 @@
 // @module-tag needs/node
 // @module-tag needs/servers
 
+import { queryObjects } from "node:v8";
 import { type Client, op } from "@conclave/client";
 import { expect, test } from "vitest";
 import { FULL_NAMES_MAX } from "../../../packages/client/src/ownership/mutex/entry-requests.ts";
@@ -23,6 +24,8 @@ describeEachServer(
   "a request for permits of a large semaphore",
   (server) => {
     const clients = clientsOf(server);
+    /** On etcd, the SDK reads the queue. */
+    const comparing = test.runIf(server.kind === "conclave");
 
     async function connectCounting() {
       const { client, faults } = await clients.connectFaulty(PATIENT);
@@ -48,15 +51,32 @@ describeEachServer(
       return { client, faults, request };
     }
 
-    test("filling ten times the permits takes ten times the bytes, and one request for each", async () => {
-      const { client, faults } = await connectCounting();
-      const bytesToFill = async (of: number) => {
-        const [bytes, requests] = [faults.bytesReceived, faults.calls.get(TXN) ?? 0];
-        for (let at = 0; at < of; at += 1) await client.locks.acquire(`s${of}`, { permits: 1, of });
-        expect(faults.calls.get(TXN)! - requests).toBe(of);
-        return faults.bytesReceived - bytes;
+    comparing(
+      "filling ten times the permits takes ten times the bytes, and one request for each",
+      async () => {
+        const { client, faults } = await connectCounting();
+        const bytesToFill = async (of: number) => {
+          const [bytes, requests] = [faults.bytesReceived, faults.calls.get(TXN) ?? 0];
+          for (let at = 0; at < of; at += 1)
+            await client.locks.acquire(`s${of}`, { permits: 1, of });
+          expect(faults.calls.get(TXN)! - requests).toBe(of);
+          return faults.bytesReceived - bytes;
+        };
+        expect(await bytesToFill(320)).toBeLessThan(20 * (await bytesToFill(32)));
+      },
+    );
+
+    test("holders that have read the queue do not keep it in memory", async () => {
+      const client = await clients.connect(PATIENT);
+      const claim = { permits: 1, of: 2_000 };
+      await addEntries(client, "s", holder({ permits: 2, of: 2_000 }), 500);
+      const heapBytes = () => {
+        queryObjects(Promise); // It collects the garbage.
+        return process.memoryUsage().heapUsed;
       };
-      expect(await bytesToFill(320)).toBeLessThan(20 * (await bytesToFill(32)));
+      const before = heapBytes();
+      for (let at = 0; at < 200; at += 1) await client.locks.acquire("s", claim);
+      expect(heapBytes() - before).toBeLessThan(10 * 1024 ** 2);
     });
 
     test.each([
@@ -111,23 +131,26 @@ describeEachServer(
       expect(await bytesBehind(600)).toBeLessThan(2 * (await bytesBehind(60)));
     });
 
-    test("only a client's first waiter takes a second request, until it finds half of the permits free", async () => {
-      const others = await clients.connect(PATIENT);
-      const { request } = await connectCounting();
-      await addEntries(others, "s", holder(ONE_OF_40), 19);
-      const requestsToWait = async () => {
-        const holders = await addEntries(others, "s", holder(ONE_OF_40), 21);
-        const { requests, lock } = await request(others, "s", ONE_OF_40);
-        await holders.remove();
-        await (await lock).release();
-        return requests;
-      };
-      expect([await requestsToWait(), await requestsToWait()]).toEqual([2, 1]);
-      await (await (await request(others, "s", ONE_OF_40)).lock).release();
-      expect(await requestsToWait()).toBe(2);
-    });
+    comparing(
+      "only a client's first waiter takes a second request, until it finds half of the permits free",
+      async () => {
+        const others = await clients.connect(PATIENT);
+        const { request } = await connectCounting();
+        await addEntries(others, "s", holder(ONE_OF_40), 19);
+        const requestsToWait = async () => {
+          const holders = await addEntries(others, "s", holder(ONE_OF_40), 21);
+          const { requests, lock } = await request(others, "s", ONE_OF_40);
+          await holders.remove();
+          await (await lock).release();
+          return requests;
+        };
+        expect([await requestsToWait(), await requestsToWait()]).toEqual([2, 1]);
+        await (await (await request(others, "s", ONE_OF_40)).lock).release();
+        expect(await requestsToWait()).toBe(2);
+      },
+    );
 
-    test("a client forgets the full semaphores when there are too many", async () => {
+    comparing("a client forgets the full semaphores when there are too many", async () => {
       const others = await clients.connect(PATIENT);
       const { client, request } = await connectCounting();
       const { leaseId } = await others.leases.grant("10m");

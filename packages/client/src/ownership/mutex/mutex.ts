@@ -97,7 +97,8 @@ export interface WaitOptions {
 
 /** The limit of a read that returns every entry. */
 const WHOLE_QUEUE = 0;
-const NOT_CREATED: Created = { createRevision: 0, view: null, others: [] };
+/** Takes the place of a finished request, whose response may contain a whole queue. */
+const ANSWERED = Promise.resolve();
 const NO_DELAY_KEYS: readonly DelayKey[] = [];
 
 /**
@@ -129,7 +130,7 @@ export class Entry implements StoredEntry, Creation {
   readonly leaseId: bigint;
   /** One in each queue, in the order of `names`. */
   readonly keys: readonly string[];
-  /** See {@link Creation}. Only `creation.ts` changes these two. */
+  /** See {@link Creation} for these two. */
   wasUncertain = false;
   inFlight: Promise<unknown> | null = null;
   /** Whether {@link leave} has found its keys gone for good. */
@@ -137,8 +138,8 @@ export class Entry implements StoredEntry, Creation {
   readonly #requests: EntryRequests;
   /** Part of each key; null if it must not be reused. */
   #nonce: string | null = null;
-  /** The result of the last request to create it. */
-  #created = NOT_CREATED;
+  #createRevision = 0;
+  #view: View | null = null;
   /** Whether its claim is known to agree with the earlier ones. */
   #hasAgreed = false;
   #isDiscarded = false;
@@ -163,18 +164,18 @@ export class Entry implements StoredEntry, Creation {
     } else {
       assert(names.length === 1, "only an entry for one name is reattached to another lease");
       this.keys = [existing.key];
-      this.#created = { ...NOT_CREATED, createRevision: existing.createRevision };
+      this.#createRevision = existing.createRevision;
     }
   }
 
   /** Orders the queues, and is the fence once the entry is granted. 0 until it is created. */
   get createRevision(): number {
-    return this.#created.createRevision;
+    return this.#createRevision;
   }
 
-  /** What the creation read; null if that proves nothing. */
+  /** What the creation read; null if that proves nothing, and after the grant. */
   get view(): View | null {
-    return this.#created.view;
+    return this.#view;
   }
 
   /**
@@ -200,7 +201,9 @@ export class Entry implements StoredEntry, Creation {
         throw abandon(this.context, this, this.#allKeys, signal, last);
       });
     }
-    this.#created = created;
+    this.inFlight = ANSWERED;
+    this.#createRevision = created.createRevision;
+    this.#view = created.view;
     return created;
   }
 
@@ -218,6 +221,8 @@ export class Entry implements StoredEntry, Creation {
     const grant = grantIfUnblocked<Entry>(this, view);
     // The view may be old: the lease can have expired while this process was paused.
     if (grant !== null) this.session.assertNotLost();
+    // Each holder of a semaphore would otherwise keep the entries of all earlier ones.
+    if (grant !== null) this.#view = null;
     return grant;
   }
 
