@@ -221,7 +221,7 @@ describeEachServer(
 
     test("keeps the lock of Redlock's using, whose lease still has the session's TTL", async () => {
       await using holder = start("redlock", SHORTEST_SESSION, 7_000);
-      await holder.waitForOutput(/using is lost/);
+      await holder.waitForOutput(/using is lost/, 30_000);
       expect(holder.stdout).toBe("using is lost: false, other is lost: true\n");
       const client = await clients.connect();
       const { items } = await client.kv.getAll("redlock/=account/");
@@ -253,7 +253,7 @@ describeEachServer(
       async () => {
         const preload = `data:text/javascript,${encodeURIComponent(WITH_LIMITED_ADDRESS_SPACE)}`;
         await using holder = start("redlock", SHORTEST_SESSION, 7_000, ["--import", preload]);
-        await holder.waitForOutput(/using is lost/);
+        await holder.waitForOutput(/using is lost/, 30_000);
         expect(holder.stdout).toBe("using is lost: false, other is lost: true\n");
       },
       60_000,

@@ -1,8 +1,6 @@
 /** Holds a lock while its clocks jump, and prints whether the lock was lost after each step. */
-import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "@conclave/client";
 
 const HOUR_MS = 3_600_000;
 const [endpoint = "", variant] = process.argv.slice(2);
@@ -15,11 +13,12 @@ os.uptime = () => {
   hasReadUptime = true;
   return uptime() + aheadMs.uptime / 1_000;
 };
-syncBuiltinESMExports();
 if (variant === "unpermitted") {
   Object.assign(globalThis, { Deno: { permissions: { querySync: () => ({ state: "prompt" }) } } });
 }
 
+// The bundle reads the functions of Node's modules when it is loaded.
+const { connect } = await import("@conclave/client");
 const keepalive = variant === "worker" ? "worker" : "main";
 const client = await connect(endpoint, { session: { ttl: "1m", keepalive } });
 

@@ -91,7 +91,11 @@ describe.skipIf(!conclaveServer.present)("a member with the wrong data directory
     await victim.kill();
     await rm(directory, { recursive: true });
     await rename(`${directory}.copy`, directory);
-    await expectRefusal(victim, /fatal error.*an old copy: its log ends at index/);
+    // After the other follower's approval, the leader's heartbeat can precede its rejection.
+    await expectRefusal(
+      victim,
+      /fatal error.*an old copy: its log ends at index|"fatal".*lost entries that it acknowledged/,
+    );
   }, 180_000);
 
   test("exits with an error if the directory belongs to another member or another cluster", async () => {
