@@ -10,6 +10,11 @@ function getOrInsertComputed(key, make) {
   return this.get(key);
 }
 
+function getOrInsert(key, value) {
+  return this.getOrInsertComputed(key, () => value);
+}
+
+provide(Map.prototype, "getOrInsert", getOrInsert);
 provide(Map.prototype, "getOrInsertComputed", getOrInsertComputed);
 provide(WeakMap.prototype, "getOrInsertComputed", getOrInsertComputed);
 provide(Error, "isError", (value) => value instanceof Error || types.isNativeError(value));

@@ -75,6 +75,9 @@ test.for<[string, Add, number]>([
     });
     expect(deleted, member.logTail()).toMatchObject({ code: 0, stdout: `${count}\n` });
     await expect.poll(() => client.admin.alarms(), patience).toEqual([]);
+    // The history of the deleted keys fills the index until the member has compacted it.
+    const metrics = async () => (await fetch(`${deployment.urls[0]}/metrics`)).text();
+    await expect.poll(metrics, patience).toMatch(/^conclave_index_full 0$/m);
     await client.kv.put("again", "");
     expect(takeExtremes(member).peakMiB).toBeLessThan(MEMORY_MIB);
   },
