@@ -46,7 +46,7 @@ export async function withServers<Outcome>(
   }
 }
 
-/** Within each row the contestants alternate (A B A B …), so that background load affects all of them equally. */
+/** Within each row the contestants alternate (A B B A …), so that background load affects all of them equally. */
 export async function runRows(
   plan: Plan,
   running: ReadonlyMap<string, BenchServer>,
@@ -67,7 +67,8 @@ export async function runRows(
       await warmUp(row.isCold ? [] : fields.map(({ workers }) => workers), effort);
       const shift = { forMs: effort.durationMs, intervalMs: row.intervalMs ?? 0 };
       for (let round = 1; round <= effort.rounds; round++) {
-        for (const { contestant, workers, rounds } of fields) {
+        // A system's background work continues into the next run, so the order changes.
+        for (const { contestant, workers, rounds } of round % 2 ? fields : fields.toReversed()) {
           rounds.push(await workers.work(shift));
           const rate = Math.round(rounds.at(-1)!.operationsPerSecond);
           progress(`${row.name} ${round}/${effort.rounds} ${contestant.title}: ${rate}/s`);
