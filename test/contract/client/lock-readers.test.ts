@@ -139,7 +139,9 @@ describeEachServer(
         const waiting = client.locks.acquire(names, SHARED);
         await eventually(async () => expect(await others.kv.count("b/")).toBe(23));
         await misplaced.remove();
-        await expect(waiting).resolves.toBeDefined();
+        const lock = await waiting;
+        expect(await others.kv.count("b/")).toBe(22);
+        expect(await lock.release()).toBe("released");
       });
 
       test.each(["acquire", "try"] as const)("%s is refused in a semaphore", async (method) => {
