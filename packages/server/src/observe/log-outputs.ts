@@ -98,7 +98,7 @@ export async function renameFull(path: string, rotation: Rotation, now: Date): P
 export async function createLike({ gid, mode }: Stats, path: string): Promise<void> {
   await using file = await openFile(path, "a", 0o600);
   if ((mode & 0o077) === 0) return;
-  // A filter of system calls may forbid it, so only where it is needed.
+  // The call is avoided if possible, because a filter of system calls may forbid it.
   if ((await file.stat()).gid !== gid) await file.chown(-1, gid);
   await file.chmod(0o600 | (mode & 0o077));
 }
