@@ -57,8 +57,17 @@ const running = (name: string): Promise<Pod> =>
 const forward = async (pod: string, port: number): Promise<number> =>
   sandbox.forward((await running(pod)).status.podIP, port);
 
-/** @param more arguments that contain spaces */
+/**
+ * @param line one command, or two with a pipe between them
+ * @param more arguments of the first that contain spaces
+ */
 async function attempt(line: string, ...more: readonly string[]): Promise<CommandResult> {
+  const [first = "", second] = line.split(" | ");
+  const result = await execute(first, more);
+  return second === undefined || result.code !== 0 ? result : execute(second, [], result.stdout);
+}
+
+async function execute(line: string, more: readonly string[], input = ""): Promise<CommandResult> {
   const [program, ...args] = line.replaceAll('"', "").split(/ +/);
   if (args[0] === "exec") await running(args[1]!);
   const paths = args.map((arg) =>
@@ -68,7 +77,7 @@ async function attempt(line: string, ...more: readonly string[]): Promise<Comman
   );
   const { path } = { helm, kubectl }[program as "helm" | "kubectl"];
   const command = [path, "--namespace", namespace, ...paths, ...more];
-  return sandbox.run(command, { KUBECONFIG: plane.kubeconfig });
+  return sandbox.run(command, { KUBECONFIG: plane.kubeconfig }, input);
 }
 
 /** @returns the directory that contains the chart of a release */
@@ -586,7 +595,9 @@ describe.skipIf(missing !== "")(`Conclave on Kubernetes${missing}`, { timeout: T
     const saved = acknowledged();
     // `snapshot save` may reach any member.
     for (const member of [0, 1, 2]) await expectStored(saved, `conclave-${member}`);
-    await run("kubectl exec conclave-0 -- conclave snapshot save /backups/chosen.db");
+    // Each pod restores its own newest backup, and any of them may be the one that succeeds.
+    for (const member of [0, 1, 2])
+      await run(`kubectl exec conclave-${member} -- conclave snapshot save /backups/chosen.db`);
     await refused(`${check} --revision ${2 ** 50}`, "does not contain revision");
 
     const start = record.lines.length;

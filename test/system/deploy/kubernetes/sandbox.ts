@@ -110,9 +110,14 @@ export class Sandbox implements AsyncDisposable {
     return ["nsenter", `--target=${pid}`, ...enter, "setpriv", "--pdeathsig=KILL"];
   }
 
-  run(command: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
+  run(
+    command: readonly string[],
+    variables: NodeJS.ProcessEnv = {},
+    input = "",
+  ): Promise<CommandResult> {
     const [file = "", ...args] = [...this.prefix, ...command];
     return runCommand(file, args, {
+      input,
       env: this.#environment(variables),
       timeoutMs: 2 * PATIENCE_MS,
     });
