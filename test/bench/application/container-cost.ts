@@ -1,12 +1,12 @@
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
+import { canLimitCpu, cpuLimit } from "../../support/cpu-limit.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { conclaveServer } from "../../support/tools.ts";
 import { cpuMicrosOf } from "../process-cost.ts";
 import type { Effort } from "../section.ts";
 import { figureText, median } from "../statistics.ts";
-import { canLimitCpu, cpuLimit } from "./cpu-limit.ts";
 import type { Table } from "./table.ts";
 
 const program = fileURLToPath(new URL("holder.mjs", import.meta.url));

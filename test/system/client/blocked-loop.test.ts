@@ -13,6 +13,7 @@ import { expect, test, vi } from "vitest";
 import { TokenServer } from "../../../packages/client/src/testing/token-server.ts";
 import { blockThread } from "../../contract/client/block-thread.ts";
 import { clientsOf, SHORTEST_SESSION } from "../../support/client-support.ts";
+import { canLimitCpu, cpuLimit } from "../../support/cpu-limit.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { missingOf, prlimit } from "../../support/tools.ts";
@@ -124,6 +125,19 @@ describeEachServer(
       await using refused = start("loss", WORKER, 0, flags);
       expect((await refused.result()).stderr).toMatch(/"worker" cannot be used, because/);
     });
+
+    test.skipIf(!canLimitCpu)(
+      `keeps a session with a worker while it uses up a small CPU quota${canLimitCpu ? "" : " (needs root and cgroup v1)"}`,
+      async () => {
+        using limit = cpuLimit(50);
+        const args = [server.deployment.endpoints[0]!, JSON.stringify({ session: WORKER })];
+        const [file = "", ...rest] = [...limit.prefix, process.execPath, program, ...args];
+        await using holder = new RunningCommand(file, [...rest, "computing", "7000"]);
+        const { stdout, stderr } = await holder.result(100_000);
+        expect(stdout, stderr).toBe("kept\n");
+      },
+      120_000,
+    );
 
     test("says that the thread's token was rejected", async () => {
       await using member = new TokenServer();

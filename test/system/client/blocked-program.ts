@@ -145,6 +145,16 @@ async function session(): Promise<void> {
   console.log(lossOf(client.session.signal));
 }
 
+/** Like {@link session}, but the block uses the CPU, and begins after a renewal. */
+async function computing(): Promise<void> {
+  await client.session.open();
+  const timings = client.session.timings();
+  await Promise.all([timings.next(), timings.next()]);
+  const endMs = performance.now() + Number(blockMs);
+  while (performance.now() < endMs);
+  console.log(lossOf(client.session.signal));
+}
+
 /** Hangs in its first lock, job or phase until its input ends, and then waits to be listed again. */
 async function registered(kind: string): Promise<void> {
   const registration = await client.services.register("web", { addr: "a:1" });
@@ -254,6 +264,7 @@ else {
   await {
     loss,
     session,
+    computing,
     registered: () => registered(kind),
     redlock,
     recipes,

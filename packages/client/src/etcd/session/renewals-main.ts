@@ -1,4 +1,4 @@
-/** The script with the standby thread's network code, which it loads at the first block. */
+/** The script with the standby thread's network code, which it loads at its first takeover. */
 import { workerData } from "node:worker_threads";
 import type { StandbyStart } from "./standby-protocol.ts";
 import { StandbyRenewals } from "./standby-renewals.ts";

@@ -25,8 +25,14 @@ interface Entry {
   readonly shared: SharedLease;
   /** Whether the last check found the renewal missed. */
   isSuspect: boolean;
-  /** The thread's renewals, and the number of the main thread's when they began. */
-  active: { readonly takeover: Takeover; readonly mainRenewals: number } | null;
+  active: ActiveTakeover | null;
+}
+
+interface ActiveTakeover {
+  readonly takeover: Takeover;
+  /** The number of the main thread's renewals when it began. */
+  readonly mainRenewals: number;
+  readonly isRehearsal: boolean;
 }
 
 export class StandbyWatch {
@@ -36,7 +42,7 @@ export class StandbyWatch {
   readonly #clock: Clock;
   readonly #entries = new Map<bigint, Entry>();
   readonly #load: (clock: Clock) => Renewals;
-  /** Null until the first block. */
+  /** Null until the first takeover. */
   #renewals: Renewals | null = null;
   #certificates: readonly string[] | null = null;
   #next: { readonly atMs: number; readonly timer: Timer } | null = null;
@@ -59,6 +65,7 @@ export class StandbyWatch {
       const shared = new SharedLease(request.cells);
       const entry: Entry = { watched: request, shared, isSuspect: false, active: null };
       this.#entries.set(request.lease.leaseId, entry);
+      this.#maybeRehearse(entry);
       this.#checkBy(missedAtMs(entry));
     } else {
       const entry = this.#entries.get(request.leaseId);
@@ -69,6 +76,15 @@ export class StandbyWatch {
       } else if (request.isRenewed) companions.add(request.companionId);
       else companions.delete(request.companionId);
     }
+  }
+
+  /**
+   * A program with `keepalive: "worker"` expects to block, and may then use up its CPU quota. The
+   * first takeover needs the most CPU time, so it happens now, for one renewal.
+   */
+  #maybeRehearse(entry: Entry): void {
+    if (this.#renewals !== null || entry.watched.stallLimitMs === 0) return;
+    if (!entry.shared.isStopped && this.#obstacleOf(entry) === null) this.#takeOver(entry, true);
   }
 
   #checkBy(dueMs: number): void {
@@ -95,7 +111,7 @@ export class StandbyWatch {
     const { shared, active } = entry;
     const obstacle = this.#obstacleOf(entry);
     const mayRenew = obstacle === null && !shared.isStopped;
-    if (active !== null && (!mayRenew || shared.mainRenewals !== active.mainRenewals)) {
+    if (active !== null && (!mayRenew || isFinished(active, shared))) {
       active.takeover.stop();
       entry.active = null;
     }
@@ -108,7 +124,7 @@ export class StandbyWatch {
     if (obstacle !== null && nowMs >= dueMs) this.#record(entry, obstacle);
     const isMissed = mayRenew && nowMs >= dueMs;
     // After a pause of the whole process, the main thread goes first. It may give the session up.
-    if (isMissed && entry.isSuspect) this.#takeOver(entry);
+    if (isMissed && entry.isSuspect) this.#takeOver(entry, false);
     entry.isSuspect = isMissed;
     return dueMs;
   }
@@ -130,7 +146,7 @@ export class StandbyWatch {
     if (this.#clock.nowMs() < deadlineMsOf(entry)) entry.shared.obstacle = obstacle;
   }
 
-  #takeOver(entry: Entry): void {
+  #takeOver(entry: Entry, isRehearsal: boolean): void {
     this.#renewals ??= this.#load(this.#clock);
     if (this.#certificates !== null) this.#renewals.trust(this.#certificates);
     this.#certificates = null;
@@ -140,8 +156,12 @@ export class StandbyWatch {
       mayRenew: () => !shared.isStopped && this.#obstacleOf(entry) === null,
       onObstacle: (obstacle) => this.#record(entry, obstacle),
     });
-    entry.active = { takeover, mainRenewals };
+    entry.active = { takeover, mainRenewals, isRehearsal };
   }
+}
+
+function isFinished({ mainRenewals, isRehearsal }: ActiveTakeover, shared: SharedLease): boolean {
+  return shared.mainRenewals !== mainRenewals || (isRehearsal && shared.renewals > 0);
 }
 
 /** The time that a renewal has, from when it is due until the session's deadline. */

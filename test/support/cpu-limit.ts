@@ -18,7 +18,7 @@ export const canLimitCpu: boolean =
 /** Dispose of it after its processes have ended. Requires: {@link canLimitCpu}. */
 export function cpuLimit(millicores: number): CpuLimit {
   const own = /[:,]cpu(?:,\w+)*:(.*)/.exec(readFileSync("/proc/self/cgroup", "utf8"))?.[1] ?? "/";
-  const parent = join(CONTROLLER, own, `conclave-bench-${process.pid}`);
+  const parent = join(CONTROLLER, own, `conclave-limit-${process.pid}`);
   mkdirSync(parent);
   const script = `group=$0/$$; mkdir "$group"
     echo ${(millicores * PERIOD_MICROS) / 1000} > "$group/cpu.cfs_quota_us"
