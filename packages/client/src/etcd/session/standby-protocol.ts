@@ -10,7 +10,7 @@ export interface StandbyStart {
   readonly heartbeat: SharedArrayBuffer;
   /** See {@link StandbyCounts}. */
   readonly counts: SharedArrayBuffer;
-  /** Runs at the first block, because the network code takes megabytes. */
+  /** Runs only when it is needed, because the network code takes megabytes. */
   readonly renewalsScript: string;
   /** Set by that script. */
   Renewals?: new (
@@ -23,6 +23,11 @@ export interface Renewals {
   trust(certificates: readonly string[]): void;
   /** Renews a lease at once, and then whenever it is due. */
   start(watched: WatchedLease, shared: SharedLease, owner: TakeoverOwner): Takeover;
+  /**
+   * Renews a lease once on a connection of its own, and tells nobody. The first run of this code
+   * needs far more CPU time than later ones.
+   */
+  rehearse(watched: WatchedLease): void;
 }
 
 export interface TakeoverOwner {
@@ -58,6 +63,8 @@ export type StandbyRequest =
       readonly companionId: bigint;
       readonly isRenewed: boolean;
     }
+  /** Answered with a message once the network code is loaded. */
+  | { readonly kind: "load" }
   | { readonly kind: "token"; readonly leaseId: bigint; readonly token: string }
   | { readonly kind: "trust"; readonly certificates: readonly string[] };
 

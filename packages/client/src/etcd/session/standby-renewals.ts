@@ -7,6 +7,14 @@ import type { SharedLease } from "./shared-cells.ts";
 import type { Renewals, Takeover, TakeoverOwner, WatchedLease } from "./standby-protocol.ts";
 import { ThreadConnection } from "./thread-connection.ts";
 
+/** The ids of clients start at 1. */
+const REHEARSAL_CLIENT_ID = 0;
+/** A rehearsal without a response ends after this long. ms */
+const REHEARSAL_MS_MAX = 3_000;
+
+/** Receives the results of a takeover. */
+type Results = Pick<SharedLease, "obstacle" | "onRenewed">;
+
 interface OpenClient {
   readonly connection: ThreadConnection;
   readonly renewers: Map<Renewer, TakeoverOwner>;
@@ -24,7 +32,18 @@ export class StandbyRenewals implements Renewals {
     adoptDefaultCas(certificates);
   }
 
-  start(watched: WatchedLease, shared: SharedLease, owner: TakeoverOwner): Takeover {
+  rehearse(watched: WatchedLease): void {
+    const { promise, resolve: end } = Promise.withResolvers<void>();
+    const takeover = this.start(
+      { ...watched, clientId: REHEARSAL_CLIENT_ID, companions: new Set() },
+      { obstacle: null, onRenewed: () => end() },
+      { mayRenew: () => true, onObstacle: (obstacle) => obstacle === "gone" && end() },
+    );
+    this.#clock.setTimer(REHEARSAL_MS_MAX, end);
+    void promise.then(takeover.stop);
+  }
+
+  start(watched: WatchedLease, shared: Results, owner: TakeoverOwner): Takeover {
     // The main thread learns of every failure by itself. The obstacle only explains a loss.
     owner.onObstacle("unanswered");
     const client = this.#clients.get(watched.clientId) ?? this.#maybeOpen(watched);

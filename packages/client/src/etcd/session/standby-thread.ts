@@ -34,8 +34,6 @@ export class StandbyThread {
   readonly nowMs: () => number = sharedNowMs;
   /** The last time at which the main thread has worked on a lease. */
   readonly heartbeat: Heartbeat = new Heartbeat();
-  /** Resolves when it runs, or has a {@link failure}. */
-  readonly settled: Promise<void>;
   readonly #counts = new StandbyCounts();
   #failure: string | null = null;
   /** Null after a {@link failure}. */
@@ -43,6 +41,7 @@ export class StandbyThread {
   /** The default CAs that it was last told to trust. */
   #sentCas: readonly string[] | null = null;
   #lastClientId = 0;
+  #loading: Promise<unknown> | null = null;
 
   /**
    * The thread, which is started if necessary. It runs until every caller has left. Copies of the
@@ -77,24 +76,31 @@ export class StandbyThread {
     const hasFlags = !process.versions.deno && process.env.NODE_OPTIONS;
     const env = hasFlags ? { env: { ...process.env, NODE_OPTIONS: "" } } : {};
     const options = { eval: true, name: "conclave-standby", workerData, execArgv: [], ...env };
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.settled = promise;
     try {
       const worker = new Worker(script, { ...options, resourceLimits: RESOURCE_LIMITS });
       worker.unref();
       worker.on("error", (error: Error) => this.#fail(error.message));
       worker.once("exit", () => this.#counts.hasEnded || this.#fail("it has exited"));
-      for (const event of ["online", "error", "exit"]) worker.once(event, () => resolve());
       this.#worker = worker;
     } catch (error) {
       this.#fail(messageOf(error)); // There are no threads here.
-      resolve();
     }
   }
 
   /** Why it could not be started, or has stopped. Null while it works. */
   get failure(): string | null {
     return this.#failure;
+  }
+
+  /** Resolves when the thread has loaded its network code, or has a {@link failure}. */
+  async load(): Promise<void> {
+    const worker = this.#worker;
+    if (worker === null) return;
+    this.#loading ??= new Promise((resolve) => {
+      for (const event of ["message", "error", "exit"]) worker.once(event, resolve);
+      this.post({ kind: "load" });
+    });
+    await this.#loading;
   }
 
   newClientId(): number {

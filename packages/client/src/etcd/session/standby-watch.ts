@@ -25,14 +25,8 @@ interface Entry {
   readonly shared: SharedLease;
   /** Whether the last check found the renewal missed. */
   isSuspect: boolean;
-  active: ActiveTakeover | null;
-}
-
-interface ActiveTakeover {
-  readonly takeover: Takeover;
-  /** The number of the main thread's renewals when it began. */
-  readonly mainRenewals: number;
-  readonly isRehearsal: boolean;
+  /** The thread's renewals, and the number of the main thread's when they began. */
+  active: { readonly takeover: Takeover; readonly mainRenewals: number } | null;
 }
 
 export class StandbyWatch {
@@ -42,11 +36,12 @@ export class StandbyWatch {
   readonly #clock: Clock;
   readonly #entries = new Map<bigint, Entry>();
   readonly #load: (clock: Clock) => Renewals;
-  /** Null until the first takeover. */
+  /** Null until the first block, or the first session with `keepalive: "worker"`. */
   #renewals: Renewals | null = null;
   #certificates: readonly string[] | null = null;
   #next: { readonly atMs: number; readonly timer: Timer } | null = null;
   #usedAtMs = 0;
+  #hasRehearsed = false;
 
   constructor(port: MessagePort, start: StandbyStart, load: (clock: Clock) => Renewals) {
     this.#load = load;
@@ -61,12 +56,15 @@ export class StandbyWatch {
     this.#counts.onRead();
     this.#usedAtMs = this.#clock.nowMs();
     if (request.kind === "trust") this.#certificates = request.certificates;
-    else if (request.kind === "watch") {
+    else if (request.kind === "load") {
+      this.#loaded();
+      this.#port.postMessage("loaded");
+    } else if (request.kind === "watch") {
       const shared = new SharedLease(request.cells);
       const entry: Entry = { watched: request, shared, isSuspect: false, active: null };
       this.#entries.set(request.lease.leaseId, entry);
-      this.#maybeRehearse(entry);
       this.#checkBy(missedAtMs(entry));
+      if (request.stallLimitMs > 0) this.#rehearseOnce(request);
     } else {
       const entry = this.#entries.get(request.leaseId);
       if (entry === undefined) return;
@@ -76,15 +74,6 @@ export class StandbyWatch {
       } else if (request.isRenewed) companions.add(request.companionId);
       else companions.delete(request.companionId);
     }
-  }
-
-  /**
-   * A program with `keepalive: "worker"` expects to block, and may then use up its CPU quota. The
-   * first takeover needs the most CPU time, so it happens now, for one renewal.
-   */
-  #maybeRehearse(entry: Entry): void {
-    if (this.#renewals !== null || entry.watched.stallLimitMs === 0) return;
-    if (!entry.shared.isStopped && this.#obstacleOf(entry) === null) this.#takeOver(entry, true);
   }
 
   #checkBy(dueMs: number): void {
@@ -111,7 +100,7 @@ export class StandbyWatch {
     const { shared, active } = entry;
     const obstacle = this.#obstacleOf(entry);
     const mayRenew = obstacle === null && !shared.isStopped;
-    if (active !== null && (!mayRenew || isFinished(active, shared))) {
+    if (active !== null && (!mayRenew || shared.mainRenewals !== active.mainRenewals)) {
       active.takeover.stop();
       entry.active = null;
     }
@@ -124,7 +113,7 @@ export class StandbyWatch {
     if (obstacle !== null && nowMs >= dueMs) this.#record(entry, obstacle);
     const isMissed = mayRenew && nowMs >= dueMs;
     // After a pause of the whole process, the main thread goes first. It may give the session up.
-    if (isMissed && entry.isSuspect) this.#takeOver(entry, false);
+    if (isMissed && entry.isSuspect) this.#takeOver(entry);
     entry.isSuspect = isMissed;
     return dueMs;
   }
@@ -146,22 +135,27 @@ export class StandbyWatch {
     if (this.#clock.nowMs() < deadlineMsOf(entry)) entry.shared.obstacle = obstacle;
   }
 
-  #takeOver(entry: Entry, isRehearsal: boolean): void {
+  #rehearseOnce(watched: WatchedLease): void {
+    if (!this.#hasRehearsed) this.#loaded().rehearse(watched);
+    this.#hasRehearsed = true;
+  }
+
+  #loaded(): Renewals {
     this.#renewals ??= this.#load(this.#clock);
     if (this.#certificates !== null) this.#renewals.trust(this.#certificates);
     this.#certificates = null;
+    return this.#renewals;
+  }
+
+  #takeOver(entry: Entry): void {
     const { shared, watched } = entry;
     const { mainRenewals } = shared;
-    const takeover = this.#renewals.start(watched, shared, {
+    const takeover = this.#loaded().start(watched, shared, {
       mayRenew: () => !shared.isStopped && this.#obstacleOf(entry) === null,
       onObstacle: (obstacle) => this.#record(entry, obstacle),
     });
-    entry.active = { takeover, mainRenewals, isRehearsal };
+    entry.active = { takeover, mainRenewals };
   }
-}
-
-function isFinished({ mainRenewals, isRehearsal }: ActiveTakeover, shared: SharedLease): boolean {
-  return shared.mainRenewals !== mainRenewals || (isRehearsal && shared.renewals > 0);
 }
 
 /** The time that a renewal has, from when it is due until the session's deadline. */

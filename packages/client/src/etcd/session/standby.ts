@@ -1,7 +1,7 @@
 /**
  * Keeps a session alive while the event loop is blocked (failure mode 19): one that has a lock, a
  * job or a phase, and any with `keepalive: "worker"`. The main thread renews it, and notes in shared
- * memory when it will next try. The standby thread connects only if that time passes, so a lock
+ * memory when it will next try. The standby thread takes over only if that time passes, so a lock
  * costs neither a message nor a connection.
  */
 import { assert, type Timer } from "@conclave/base";
@@ -90,11 +90,15 @@ export class StandbyClient {
     return failure ? `the standby thread has failed (${failure})` : whyUnusable(this.connection);
   }
 
-  /** Starts the thread, again if it has failed. @throws ConclaveError INTERNAL if it cannot serve */
+  /**
+   * Starts the thread, again if it has failed, and prepares it for a block. A computation may use up
+   * the process's CPU quota, and leave too little for loading code.
+   * @throws ConclaveError INTERNAL if it cannot serve
+   */
   async require(): Promise<void> {
     if (this.#thread?.failure) this.close();
     this.#thread ??= StandbyThread.join(true);
-    await this.#thread.settled;
+    await this.#thread.load();
     const why = this.whyUnavailable();
     if (why !== null) throw noThreadError(why);
   }
