@@ -24,7 +24,7 @@ export interface Renewals {
   /** Renews a lease at once, and then whenever it is due. */
   start(watched: WatchedLease, shared: SharedLease, owner: TakeoverOwner): Takeover;
   /**
-   * Renews a lease once on a connection of its own, and tells nobody. The first run of this code
+   * Connects as for this lease, but asks to renew one that cannot exist. The first run of this code
    * needs far more CPU time than later ones.
    */
   rehearse(watched: WatchedLease): void;

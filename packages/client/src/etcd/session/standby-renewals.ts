@@ -3,7 +3,7 @@ import type { Clock } from "@conclave/base";
 import type { ConclaveError } from "../../support/errors/errors.ts";
 import { adoptDefaultCas } from "./default-cas.ts";
 import { RENEW_AFTER_TTL_PART, Renewer } from "./renewer.ts";
-import type { SharedLease } from "./shared-cells.ts";
+import { SharedLease } from "./shared-cells.ts";
 import type { Renewals, Takeover, TakeoverOwner, WatchedLease } from "./standby-protocol.ts";
 import { ThreadConnection } from "./thread-connection.ts";
 
@@ -11,9 +11,6 @@ import { ThreadConnection } from "./thread-connection.ts";
 const REHEARSAL_CLIENT_ID = 0;
 /** A rehearsal without a response ends after this long. ms */
 const REHEARSAL_MS_MAX = 3_000;
-
-/** Receives the results of a takeover. */
-type Results = Pick<SharedLease, "obstacle" | "onRenewed">;
 
 interface OpenClient {
   readonly connection: ThreadConnection;
@@ -34,16 +31,17 @@ export class StandbyRenewals implements Renewals {
 
   rehearse(watched: WatchedLease): void {
     const { promise, resolve: end } = Promise.withResolvers<void>();
+    const lease = { ...watched.lease, leaseId: 0n };
     const takeover = this.start(
-      { ...watched, clientId: REHEARSAL_CLIENT_ID, companions: new Set() },
-      { obstacle: null, onRenewed: () => end() },
+      { ...watched, lease, clientId: REHEARSAL_CLIENT_ID },
+      new SharedLease(),
       { mayRenew: () => true, onObstacle: (obstacle) => obstacle === "gone" && end() },
     );
     this.#clock.setTimer(REHEARSAL_MS_MAX, end);
     void promise.then(takeover.stop);
   }
 
-  start(watched: WatchedLease, shared: Results, owner: TakeoverOwner): Takeover {
+  start(watched: WatchedLease, shared: SharedLease, owner: TakeoverOwner): Takeover {
     // The main thread learns of every failure by itself. The obstacle only explains a loss.
     owner.onObstacle("unanswered");
     const client = this.#clients.get(watched.clientId) ?? this.#maybeOpen(watched);
