@@ -26,6 +26,8 @@ test("a thread that does not read its requests gets no more", () => {
 });
 
 test("a thread that exits causes a warning, and is replaced only on request", async () => {
+  // After another file has reset the modules, an earlier copy of the SDK would provide the thread.
+  Reflect.deleteProperty(process, Symbol.for("conclave.standby"));
   using warn = vi.spyOn(process, "emitWarning").mockReturnValue();
   using post = vi.spyOn(Worker.prototype, "postMessage");
   using _started = vi.spyOn(StandbyCounts.prototype, "hasStarted", "get").mockReturnValue(true);
