@@ -91,8 +91,8 @@ export class StandbyClient {
   }
 
   /**
-   * Starts the thread, again if it has failed, and prepares it for a block. A computation may use up
-   * the process's CPU quota, and leave too little for loading code.
+   * Starts the thread, again if it has failed, and prepares it for a block. A computation may use
+   * up the process's CPU quota, and leave too little for loading code.
    * @throws ConclaveError INTERNAL if it cannot serve
    */
   async require(): Promise<void> {
