@@ -41,6 +41,8 @@ export class CuttingProxy implements AsyncDisposable {
   #isSilent = false;
   /** The address that the proxy listens on. */
   endpoint = "";
+  /** The number of connections so far, including closed ones. */
+  accepted = 0;
   /** Bytes passed since the last {@link arm} or {@link count}. */
   readonly passed: Record<Direction, number> = { up: 0, down: 0 };
 
@@ -120,6 +122,7 @@ export class CuttingProxy implements AsyncDisposable {
     const server = createConnection({ ...this.#target, allowHalfOpen: true });
     const pair: Pair = { client, server, silent: new Set() };
     this.#pairs.add(pair);
+    this.accepted += 1;
     this.#relay(pair, "up", client, server);
     this.#relay(pair, "down", server, client);
     if (this.#isSilent) {

@@ -11,6 +11,7 @@ export interface CommandResult {
 }
 
 export interface CommandOptions {
+  readonly cwd?: string;
   /** Written to stdin, which is then closed. Default: nothing. */
   readonly input?: string;
   readonly env?: NodeJS.ProcessEnv;
@@ -33,8 +34,8 @@ export class RunningCommand implements AsyncDisposable {
   #changed: (() => void)[] = [];
 
   constructor(file: string, args: readonly string[], options: CommandOptions = {}) {
-    const { env = process.env, detached = false } = options;
-    this.#child = spawn(file, args, { env, detached, stdio: "pipe" });
+    const { env = process.env, detached = false, cwd } = options;
+    this.#child = spawn(file, args, { env, detached, cwd, stdio: "pipe" });
     this.#child.stdout.setEncoding("utf8").on("data", (text: string) => {
       this.#stdout += text;
       this.#wake();

@@ -24,7 +24,7 @@ import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import type { ServerKind } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
-import { runCommand } from "../../support/run-command.ts";
+import { RunningCommand, runCommand } from "../../support/run-command.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf, openssl } from "../../support/tools.ts";
 
 const transports: readonly (readonly [string, ConnectOptions])[] = [
@@ -288,6 +288,25 @@ function suite(kind: ServerKind): void {
     const lock = await client.locks.acquire("worker");
     await renewals(client, 1);
     await lock.verify();
+  });
+
+  test("the standby thread connects briefly for the first of its TLS clients, after a plaintext one", async () => {
+    await using proxy = await CuttingProxy.start(new URL(endpoint).host);
+    const script = `
+      import { connect } from "@conclave/client";
+      const [plaintext, secure, tls] = JSON.parse(process.argv[1]);
+      const session = { keepalive: "worker" };
+      await (await connect(plaintext, { session })).session.open();
+      for (let count = 0; count < 3; count += 1) {
+        await (await connect(secure, { tls, session })).session.open();
+      }
+      console.log("opened");`;
+    const texts = Object.fromEntries(Object.entries(tls).map(([name, pem]) => [name, `${pem}`]));
+    const input = JSON.stringify([cluster.endpoints, `https://${proxy.endpoint}`, texts]);
+    const args = ["-e", script, input];
+    await using program = new RunningCommand(process.execPath, args, { cwd: import.meta.dirname });
+    await program.waitForOutput(/opened/);
+    await expect.poll(() => [proxy.accepted, proxy.open]).toEqual([4, 3]);
   });
 
   test("plain HTTP works on the same port for clients with a certificate", async () => {

@@ -25,7 +25,7 @@ export interface Renewals {
   start(watched: WatchedLease, shared: SharedLease, owner: TakeoverOwner): Takeover;
   /**
    * Connects as for this lease, but asks to renew one that cannot exist. The first run of this code
-   * needs far more CPU time than later ones.
+   * needs far more CPU time than later ones. Does nothing after the first connection of each kind.
    */
   rehearse(watched: WatchedLease): void;
 }

@@ -1,14 +1,13 @@
 /** The standby thread during a block: it renews leases, with one connection for each client. */
 import type { Clock } from "@conclave/base";
+import { parseTarget } from "@conclave/rpc";
 import type { ConclaveError } from "../../support/errors/errors.ts";
 import { adoptDefaultCas } from "./default-cas.ts";
 import { RENEW_AFTER_TTL_PART, Renewer } from "./renewer.ts";
-import { SharedLease } from "./shared-cells.ts";
+import { SharedLease, type ThreadConnectionOptions } from "./shared-cells.ts";
 import type { Renewals, Takeover, TakeoverOwner, WatchedLease } from "./standby-protocol.ts";
 import { ThreadConnection } from "./thread-connection.ts";
 
-/** The ids of clients start at 1. */
-const REHEARSAL_CLIENT_ID = 0;
 /** A rehearsal without a response ends after this long. ms */
 const REHEARSAL_MS_MAX = 3_000;
 
@@ -20,6 +19,7 @@ interface OpenClient {
 export class StandbyRenewals implements Renewals {
   readonly #clock: Clock;
   readonly #clients = new Map<number, OpenClient>();
+  readonly #rehearsedKinds = new Set<string>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -30,13 +30,17 @@ export class StandbyRenewals implements Renewals {
   }
 
   rehearse(watched: WatchedLease): void {
+    const kind = kindOf(watched.connection);
+    if (this.#rehearsedKinds.has(kind)) return;
+    this.#rehearsedKinds.add(kind);
     const { promise, resolve: end } = Promise.withResolvers<void>();
     const lease = { ...watched.lease, leaseId: 0n };
-    const takeover = this.start(
-      { ...watched, lease, clientId: REHEARSAL_CLIENT_ID },
-      new SharedLease(),
-      { mayRenew: () => true, onObstacle: (obstacle) => obstacle === "gone" && end() },
-    );
+    // No client has a negative id, so a takeover never inherits this connection and its token.
+    const clientId = -watched.clientId;
+    const takeover = this.start({ ...watched, lease, clientId }, new SharedLease(), {
+      mayRenew: () => true,
+      onObstacle: (obstacle) => obstacle !== "unanswered" && end(),
+    });
     this.#clock.setTimer(REHEARSAL_MS_MAX, end);
     void promise.then(takeover.stop);
   }
@@ -94,4 +98,11 @@ export class StandbyRenewals implements Renewals {
     this.#clients.set(clientId, client);
     return client;
   }
+}
+
+/** Connections of one kind run the same code: with or without TLS, default CAs, files and so on. */
+function kindOf({ endpoints, tls }: ThreadConnectionOptions): string {
+  const hasTlsEndpoint = endpoints.some((endpoint) => parseTarget(endpoint).tls);
+  const given = Object.entries(tls ?? {}).flatMap(([name, value]) => (value == null ? [] : name));
+  return `${hasTlsEndpoint || tls !== undefined} ${given.sort()}`;
 }

@@ -38,10 +38,10 @@ export class StandbyWatch {
   readonly #load: (clock: Clock) => Renewals;
   /** Null until the first block, or the first session with `keepalive: "worker"`. */
   #renewals: Renewals | null = null;
+  /** Default CAs that wait for the network code. */
   #certificates: readonly string[] | null = null;
   #next: { readonly atMs: number; readonly timer: Timer } | null = null;
   #usedAtMs = 0;
-  #hasRehearsed = false;
 
   constructor(port: MessagePort, start: StandbyStart, load: (clock: Clock) => Renewals) {
     this.#load = load;
@@ -55,8 +55,10 @@ export class StandbyWatch {
   onRequest(request: StandbyRequest): void {
     this.#counts.onRead();
     this.#usedAtMs = this.#clock.nowMs();
-    if (request.kind === "trust") this.#certificates = request.certificates;
-    else if (request.kind === "load") {
+    if (request.kind === "trust") {
+      if (this.#renewals === null) this.#certificates = request.certificates;
+      else this.#renewals.trust(request.certificates);
+    } else if (request.kind === "load") {
       this.#loaded();
       this.#port.postMessage("loaded");
     } else if (request.kind === "watch") {
@@ -64,7 +66,7 @@ export class StandbyWatch {
       const entry: Entry = { watched: request, shared, isSuspect: false, active: null };
       this.#entries.set(request.lease.leaseId, entry);
       this.#checkBy(missedAtMs(entry));
-      if (request.stallLimitMs > 0) this.#rehearseOnce(request);
+      if (request.stallLimitMs > 0 && !shared.isStopped) this.#loaded().rehearse(request);
     } else {
       const entry = this.#entries.get(request.leaseId);
       if (entry === undefined) return;
@@ -133,11 +135,6 @@ export class StandbyWatch {
   /** What it finds after the deadline follows from a pause of the whole process, and is no cause. */
   #record(entry: Entry, obstacle: Obstacle): void {
     if (this.#clock.nowMs() < deadlineMsOf(entry)) entry.shared.obstacle = obstacle;
-  }
-
-  #rehearseOnce(watched: WatchedLease): void {
-    if (!this.#hasRehearsed) this.#loaded().rehearse(watched);
-    this.#hasRehearsed = true;
   }
 
   #loaded(): Renewals {
