@@ -139,7 +139,7 @@ function prepareFor(
   const tls = readsLater
     ? (options.tls as TlsOptions)
     : options.tls && loadedTls(options.tls, wording);
-  const worker = transport === undefined ? { endpoints: list, tls } : null;
+  const worker = transport === undefined ? { endpoints: [...list], tls } : null;
   const checked = { ...options, ...(tls && { tls }) };
   const { CONCLAVE_CHAOS: chaos } = process.env;
   const system = { ...systemRuntime(), ...(wording && { wording }) };

@@ -102,7 +102,7 @@ export class StandbyRenewals implements Renewals {
 
 /** Connections of one kind run the same code: with or without TLS, default CAs, files and so on. */
 function kindOf({ endpoints, tls }: ThreadConnectionOptions): string {
-  const hasTlsEndpoint = endpoints.some((endpoint) => parseTarget(endpoint).tls);
+  const hasTls = endpoints.some((endpoint) => parseTarget(endpoint).tls ?? tls !== undefined);
   const given = Object.entries(tls ?? {}).flatMap(([name, value]) => (value == null ? [] : name));
-  return `${hasTlsEndpoint || tls !== undefined} ${given.sort()}`;
+  return `${hasTls} ${given.sort()}`;
 }
