@@ -8,7 +8,8 @@ import { bytesOfText } from "../workload/client.ts";
 import { checkOutcomes, type SdkCall } from "./outcomes.ts";
 
 const model = new ReferenceModel();
-for (const value of ["<once>", "<twice>", '{"meta":"<twice>"}', "<last>"]) {
+const rewrites = ["<back>", "<same>", "<same>", "<back>"];
+for (const value of ["<once>", "<twice>", '{"meta":"<twice>"}', ...rewrites, "<last>"]) {
   model.put(PutRequest.create({ key: bytesOfText("key"), value: bytesOfText(value) }));
 }
 
@@ -25,6 +26,7 @@ test.each<Row>([
   ["<never>", "write", "unknown", 0],
   ["<never>", "write", "not-applied", 0],
   ["<twice>", "writes", "applied", 0],
+  ["<same>", "value", "applied", 0],
   ["<once>", "key", "not-applied", 0],
   ["<never>", "callbacks", "applied", 2],
 ])("%s (%s) may be reported as %s after %i callback runs", (...row) => {
@@ -37,6 +39,9 @@ test.each<[string, ...Row]>([
   ["O2", "<last>", "key", "not-applied", 0],
   ["O2", "<never>", "callback", "not-applied", 1],
   ["O1", "<twice>", "write", "unknown", 0],
+  ["O1", "<same>", "write", "applied", 0],
+  ["O1", "<back>", "value", "applied", 0],
+  ["O2", "<same>", "value", "not-applied", 0],
   ["O1", "<never>", "callback", "applied", 2],
 ])("%s: %s (%s) is reported as %s after %i callback runs", (problem, ...row) => {
   expect(checking(...row)).toThrow(problem);

@@ -11,9 +11,11 @@ export interface SdkCall {
    * What shows that the call took effect:
    * - `write`, `callback`: a write with its id, or a run of its callback, which must not repeat
    * - `writes`, `callbacks`: the same, but the SDK may repeat it
+   * - `value`: a key that changes to its id, which must not repeat. The SDK may rewrite the key
+   *   unchanged, as it does with a holder's key after a lost response
    * - `key`: a key with its id that still exists at the end
    */
-  readonly effect: "write" | "writes" | "callback" | "callbacks" | "key";
+  readonly effect: "write" | "writes" | "callback" | "callbacks" | "value" | "key";
   outcome: "applied" | "not-applied" | "unknown";
   callbackRuns: number;
 }
@@ -23,12 +25,14 @@ type Pair = { readonly key: string; readonly value: string };
 /** O2: a call that resolved took effect, and one that reported `not-applied` never does. */
 export function checkOutcomes(calls: readonly SdkCall[], model: ReferenceModel): void {
   const written = countIds(model.ledger.flatMap(({ pair }) => pair ?? []));
+  const changes = model.ledger.filter(({ pair, before }) => pair?.value !== before?.value);
+  const changed = countIds(changes.flatMap(({ pair }) => pair ?? []));
   const left = countIds(model.states[model.revision]?.values() ?? []);
   for (const { id, method, effect, outcome, callbackRuns } of calls) {
-    const stored = (effect === "key" ? left : written).get(id) ?? 0;
+    const stored = (effect === "key" ? left : effect === "value" ? changed : written).get(id) ?? 0;
     const count = effect === "callback" || effect === "callbacks" ? callbackRuns : stored;
     const text = () => `${method} ${id} was reported as ${outcome}, and took effect ${count} times`;
-    if (effect === "write" || effect === "callback") {
+    if (effect === "write" || effect === "value" || effect === "callback") {
       countChecked("atMostOnce");
       check(count <= 1, () => `O1: ${text()}`);
     }

@@ -109,7 +109,7 @@ class Caller {
     const campaign = this.#app.sdk.election("chair").campaign(this.#drawLimits());
     const term = await campaign.catch((error: unknown) => void outcomeOf(error));
     if (term === undefined) return;
-    await this.#call("proclaim", "write", (id, limits) => term.proclaim(id, limits));
+    await this.#call("proclaim", "value", (id, limits) => term.proclaim(id, limits));
     await term.resign().catch((error: unknown) => void outcomeOf(error));
   }
 
