@@ -25,12 +25,15 @@ type Pair = { readonly key: string; readonly value: string };
 /** O2: a call that resolved took effect, and one that reported `not-applied` never does. */
 export function checkOutcomes(calls: readonly SdkCall[], model: ReferenceModel): void {
   const written = countIds(model.ledger.flatMap(({ pair }) => pair ?? []));
-  const changes = model.ledger.filter(({ pair, before }) => pair?.value !== before?.value);
+  const changes = model.ledger.filter(
+    ({ pair, before }) => pair?.value !== before?.value || pair?.lease !== before?.lease,
+  );
   const changed = countIds(changes.flatMap(({ pair }) => pair ?? []));
   const left = countIds(model.states[model.revision]?.values() ?? []);
+  const stored = { write: written, writes: written, value: changed, key: left };
   for (const { id, method, effect, outcome, callbackRuns } of calls) {
-    const stored = (effect === "key" ? left : effect === "value" ? changed : written).get(id) ?? 0;
-    const count = effect === "callback" || effect === "callbacks" ? callbackRuns : stored;
+    const isCallback = effect === "callback" || effect === "callbacks";
+    const count = isCallback ? callbackRuns : (stored[effect].get(id) ?? 0);
     const text = () => `${method} ${id} was reported as ${outcome}, and took effect ${count} times`;
     if (effect === "write" || effect === "value" || effect === "callback") {
       countChecked("atMostOnce");
