@@ -56,6 +56,18 @@ describeEachServer(
       });
     });
 
+    test.each(FAULTS)("leave the later of two proclamations after %s", async (fault) => {
+      const { client, faults } = await clients.connectFaulty();
+      const election = client.election("job");
+      const term = await election.campaign();
+      faults.failNext(TXN, fault);
+      await term.proclaim("first");
+      expect((await election.leader())?.text).toBe("first");
+      await term.proclaim("second");
+      await faults.sendHeld();
+      expect((await election.leader())?.text).toBe("second");
+    });
+
     test.each(FAULTS)("return the same results after %s", async (fault) => {
       const { client, faults } = await clients.connectFaulty();
       const { kv } = await client.locks.acquire("job");

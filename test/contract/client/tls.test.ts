@@ -296,13 +296,15 @@ function suite(kind: ServerKind): void {
       import { connect } from "@conclave/client";
       const [plaintext, secure, tls] = JSON.parse(process.argv[1]);
       const session = { keepalive: "worker" };
-      await (await connect(plaintext, { session })).session.open();
+      // The scheme overrides the option.
+      await (await connect(plaintext, { tls, session })).session.open();
       for (let count = 0; count < 3; count += 1) {
         await (await connect(secure, { tls, session })).session.open();
       }
       console.log("opened");`;
     const texts = Object.fromEntries(Object.entries(tls).map(([name, pem]) => [name, `${pem}`]));
-    const input = JSON.stringify([cluster.endpoints, `https://${proxy.endpoint}`, texts]);
+    const plaintext = cluster.endpoints.map((each) => `http://${each}`);
+    const input = JSON.stringify([plaintext, `https://${proxy.endpoint}`, texts]);
     const args = ["-e", script, input];
     await using program = new RunningCommand(process.execPath, args, { cwd: import.meta.dirname });
     await program.waitForOutput(/opened/);
