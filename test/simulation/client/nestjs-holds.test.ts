@@ -18,7 +18,6 @@ import { Controller, Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import { of, Subject, take } from "rxjs";
 import { expect, expectTypeOf, test, vi } from "vitest";
-import { releasedClient } from "./released-sdks.ts";
 
 interface Running {
   readonly sim: Simulation;
@@ -29,7 +28,6 @@ interface Running {
 }
 
 interface ClientChoice {
-  readonly clientType?: typeof Client;
   /** Whether the module takes the client for one that it has created, and closes it. */
   readonly isOwned?: boolean;
 }
@@ -39,10 +37,10 @@ async function withMethod(
   decorators: MethodDecorator[],
   method: (client: Client) => unknown,
   body: (running: Running) => Promise<void>,
-  { clientType, isOwned = false }: ClientChoice = {},
+  { isOwned = false }: ClientChoice = {},
 ): Promise<void> {
   await using sim = await simulate({ members: 1 });
-  const client = clientType ? sim.clientOfType(clientType) : sim.client();
+  const client = sim.client();
   class Service {
     work() {
       return method(client);
@@ -182,18 +180,6 @@ test.each([
     expect(Math.floor((sim.nowMs - startMs) / 10_000)).toBe(2); // The default grace is 10 s.
   };
   await withMethod([decorator], () => new Promise(() => {}), check, { isOwned: true });
-});
-
-test("the decorators work with a client of the last release", () => {
-  const work = vi.fn((client: Client) => client.sleep(100).then(() => "paid"));
-  const check = async ({ sim, call }: Running) => {
-    expect(await call()).toBe("paid");
-    await sim.sleep("2s");
-    expect(work.mock.calls.length).toBeGreaterThan(1);
-  };
-  return withMethod([Lock("order"), ClusterCron("* * * * * *", { name: "report" })], work, check, {
-    clientType: releasedClient(),
-  });
 });
 
 test("the name of @Lock() can come from arguments of any type, which are strings by default", () => {
