@@ -79,12 +79,13 @@ export function statusOf(group: GroupState): ShardsStatus {
     const shortfall = shortfalls.get(name) ?? null;
     return { name, state, shards, host, pid, weight, capacity, meta, shortfall };
   });
-  const known = new Set(ids);
-  const failing = workers.flatMap(({ name }) =>
-    (group.worker(name)?.failing ?? [])
-      .filter(([id]) => known.has(id))
-      .map(([id, error]) => ({ id, worker: name, error })),
+  const reports = workers.flatMap(({ name }) =>
+    (group.worker(name)?.failing ?? []).map(([id, error]) => ({ id, worker: name, error })),
   );
+  // A set of all ids would block a member that shows a large group.
+  const reported = new Set(reports.map(({ id }) => id));
+  const known = new Set(ids.filter((id) => reported.has(id)));
+  const failing = reports.filter(({ id }) => known.has(id));
   return { total: ids.length, workers, unowned, failing };
 }
 

@@ -28,6 +28,9 @@ export interface ShardOwner {
   readonly fence: Fence;
 }
 
+/** An owner key. It is decoded once, because a plan or a status reads all of them in one step. */
+type OwnerKey = Pick<KeyValue, "text" | "leaseId" | "createRevision">;
+
 /** The decoded keys of a group, updated one key at a time. */
 export class GroupState {
   /** Undefined while the group does not exist. */
@@ -41,7 +44,7 @@ export class GroupState {
   /** By worker name, then by key. A name has several while a new process waits for its predecessor. */
   readonly registrations: Map<string, Map<string, WorkerRegistration>> = new Map();
   readonly keys: ShardKeys;
-  readonly #owners = new Map<string, KeyValue>();
+  readonly #owners = new Map<string, OwnerKey>();
   #ids: readonly string[] = [];
 
   constructor(keys: ShardKeys) {
@@ -59,7 +62,7 @@ export class GroupState {
   }
 
   #store(kind: string, subject: string, key: string, pair: KeyValue): void {
-    if (kind === "owner") this.#owners.set(subject, pair);
+    if (kind === "owner") this.#addOwner(subject, pair);
     else if (kind === "config") this.count = decodeConfig(pair);
     else if (kind === "ids") this.#ids = decodeIds(pair);
     else if (kind === "plan") this.turnover = decodePlan(pair);
@@ -78,6 +81,10 @@ export class GroupState {
     else if (kind === "drain") this.drained.delete(subject);
     else if (kind === "assignment") this.assignments.delete(subject);
     else if (kind === "worker") this.#removeRegistration(subject, key);
+  }
+
+  #addOwner(id: string, { text, leaseId, createRevision }: KeyValue): void {
+    this.#owners.set(id, { text, leaseId, createRevision });
   }
 
   #addRegistration(name: string, key: string, registration: WorkerRegistration): void {
