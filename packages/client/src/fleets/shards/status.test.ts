@@ -9,16 +9,17 @@ import { statusOf } from "./status.ts";
 
 const WORKER = { count: 4, weight: 1, capacity: null, rejoinDelayMs: 0, failing: [] };
 
+const put = (group: GroupState, key: string, value: object): void =>
+  group.apply(key, { text: JSON.stringify(value), leaseId: 1n } as KeyValue);
+
 test.each([
   { settleMs: 1_000, until: new Date(AGE.started * 1_000) },
   { settleMs: 1e20, until: null },
 ])("the end of a wait is a valid date or null, with settleMs $settleMs", ({ settleMs, until }) => {
   const keys = new ShardKeys("feeds");
   const group = new GroupState(keys);
-  const put = (key: string, value: object) =>
-    group.apply(key, { text: JSON.stringify(value), leaseId: 1n } as KeyValue);
-  put(keys.config, { count: 4 });
-  put(keys.worker("a"), {
+  put(group, keys.config, { count: 4 });
+  put(group, keys.worker("a"), {
     ...WORKER,
     stage: "new",
     age: 0,
@@ -27,4 +28,16 @@ test.each([
     settleMs,
   });
   expect(statusOf(group).workers[0]?.shortfall).toEqual({ reason: "settling", share: 4, until });
+});
+
+test("a failure is omitted once its shard no longer exists", () => {
+  const keys = new ShardKeys("feeds");
+  const group = new GroupState(keys);
+  const failing = ["3", "1"].map((id) => [id, "refused"]);
+  const failingIds = () => statusOf(group).failing.map(({ id }) => id);
+  put(group, keys.config, { count: 4 });
+  put(group, keys.worker("a"), { ...WORKER, stage: "proven", age: 16, trialSize: 0, failing });
+  expect(failingIds()).toEqual(["3", "1"]);
+  put(group, keys.config, { count: 2 });
+  expect(failingIds()).toEqual(["1"]);
 });
