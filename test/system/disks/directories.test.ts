@@ -22,11 +22,10 @@ async function expectRefusal(member: MemberProcess, why: RegExp) {
   member.start();
   await eventually(() => expect(member.running).toBe(false), 30_000);
   expect(await member.terminate()).not.toBe(0);
-  const lines = member.log().slice(before).split("\n");
-  expect(
-    lines.filter((line) => why.test(line)),
-    lines.join("\n"),
-  ).toHaveLength(1);
+  const log = member.log().slice(before);
+  const reasons = log.split("\n").flatMap((line) => why.exec(line)?.[0] ?? []);
+  expect(reasons, log).not.toEqual([]);
+  expect(reasons, "each reason is logged once").toEqual([...new Set(reasons)]);
 }
 
 async function threeMembers() {
@@ -91,7 +90,7 @@ describe.skipIf(!conclaveServer.present)("a member with the wrong data directory
     await victim.kill();
     await rm(directory, { recursive: true });
     await rename(`${directory}.copy`, directory);
-    // After the other follower's approval, the leader's heartbeat can precede its rejection.
+    // After the other follower's approval, the leader's heartbeat can arrive beside its rejection.
     await expectRefusal(
       victim,
       /fatal error.*an old copy: its log ends at index|"fatal".*lost entries that it acknowledged/,
