@@ -30,7 +30,7 @@ test.each([
   expect(statusOf(group).workers[0]?.shortfall).toEqual({ reason: "settling", share: 4, until });
 });
 
-test("a failure is omitted once its shard no longer exists", () => {
+test("the status lists only the failures of existing shards", () => {
   const keys = new ShardKeys("feeds");
   const group = new GroupState(keys);
   const failing = ["3", "1"].map((id) => [id, "refused"]);
